@@ -72,6 +72,8 @@
     <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx1g -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
     <!-- The machine that tests find. Some modules say another one, so that nothing depends on where it runs. -->
     <surefire.machine/>
+    <!-- So many processes share the tests of a module. Those of chaos-tests have the machine for themselves. -->
+    <surefire.forks>2</surefire.forks>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
   </properties>
@@ -219,6 +221,7 @@
           <configuration>
             <argLine>@{argLine} ${surefire.jvm} ${surefire.machine}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${surefire.forks}</forkCount>
           </configuration>
         </plugin>
         <plugin>

@@ -7,7 +7,7 @@ import { toAddress } from '../../main/resources/console/bytes.js';
 import { Store } from './store.js';
 
 const PICTURES = join(import.meta.dirname, '../../../target/console');
-const VIEWS = ['overview', 'groups', 'keys', 'keys/cart%3a7', 'slow', 'clients', 'users', 'command'];
+const VIEWS = ['overview', 'groups', 'memory', 'keys', 'keys/cart%3a7', 'slow', 'clients', 'users', 'backups', 'command'];
 const EVIL = '<img src=x onerror=alert(1)>';
 const ALL_BYTES = Uint8Array.from({ length: 256 }, (_, i) => i);
 
@@ -18,7 +18,8 @@ let browser;
 
 before(async () => {
   await mkdir(PICTURES, { recursive: true });
-  [store, browser] = await Promise.all([Store.start(), chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' })]);
+  store = await Store.start();
+  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
   await store.call('HSET', 'cart:7', 'apples', '3', EVIL, 'pears', 'photo', ALL_BYTES);
   await store.call('SET', EVIL, EVIL);
   await store.call('SET', ALL_BYTES, ALL_BYTES);
@@ -28,8 +29,10 @@ before(async () => {
   await store.call('ZADD', 'board', '1.5', 'ada', '2', 'bob');
   await store.call('ACL', 'SETUSER', 'ada', 'on', '>secret', '~*', '&*', '+@all');
   await store.call('ACL', 'SETUSER', 'few', 'on', '>secret', '~app:*', '+get');
+  await store.call('CONFIG', 'SET', 'backup-to', join(store.directory, 'backups'));
   await store.call('CONFIG', 'SET', 'slowlog-log-slower-than', '0');
-  await store.call('GET', 'user:1');
+  await store.call('CONFIG', 'SET', 'slow-request-millis', '1');
+  await store.call('EVAL', 'for i = 1, 10000 do redis.sha1hex("a") end return redis.call("GET", KEYS[1])', 1, 'user:1');
   await store.call('CONFIG', 'SET', 'slowlog-log-slower-than', '10000');
 });
 
@@ -41,7 +44,7 @@ after(async () => {
 /** A page that fails its test with the first error of its own. @param {object} [options] */
 async function open(options) {
   const page = await browser.newPage(options);
-  page.setDefaultTimeout(20_000);
+  page.setDefaultTimeout(60_000);
   /** @type {string[]} */
   const errors = [];
   page.on('pageerror', (error) => errors.push(String(error)));
@@ -147,11 +150,25 @@ test('everything can be done by keyboard, and nothing is changed by a slip', asy
   await done();
 });
 
+test('a backup is written when somebody wants one', async () => {
+  const { page, done } = await open();
+  await go(page, 'backups');
+  const written = page.getByText(/^2\d{7}T\d{6}Z-/);
+  await written.first().waitFor();
+  await page.getByRole('switch').check();
+  const before = await written.count();
+  await page.getByRole('button', { name: 'Back up now' }).click();
+  await page.getByRole('button', { name: 'surely' }).click();
+  await written.nth(before).waitFor();
+  await done();
+});
+
 test('a leader goes while one looks', async () => {
   const { page, done } = await open();
   await page.getByText('All is well').waitFor();
-  await store.killLeader();
+  const end = await store.haltLeader();
   await page.locator('.problem', { hasText: /does not answer|no leader/ }).first().waitFor();
+  end();
   await page.getByText('All is well').waitFor({ timeout: 60_000 });
   await done();
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Reader, RespError, plain, request } from '../../main/resources/console/resp.js';
 
-const START_MILLIS = 120_000;
+const START_MILLIS = 200_000;
 const ROOT = join(import.meta.dirname, '../../../..');
 
 /** Three nodes and a front, started by `balsa up`, and a connection past the console. */
@@ -42,34 +42,65 @@ export class Store {
     this.up = up;
     this.directory = directory;
     this.address = address;
-    this.socket = connect(port, '127.0.0.1');
-    /** @type {((reply: any) => void)[]} */
+    this.port = port;
+    /** @type {{words: (string | number | Uint8Array)[], resolve: (reply: any) => void, reject: (why: Error) => void}[]} */
     this.waiting = [];
-    const reader = new Reader((reply) => this.waiting.shift()?.(reply));
-    this.socket.on('data', (bytes) => reader.feed(bytes));
+    /** @type {import('node:net').Socket} */
+    this.socket = connect(port, '127.0.0.1');
+    this.use(this.socket);
+  }
+
+  /**
+   * A busy machine costs a group its leader, and that a connection: then what was not answered is asked again.
+   * @param {import('node:net').Socket} socket
+   */
+  use(socket) {
+    this.socket = socket;
+    const reader = new Reader((reply) => {
+      const call = this.waiting.shift();
+      if (reply instanceof RespError) {
+        call?.reject(reply);
+      } else {
+        call?.resolve(reply);
+      }
+    });
+    socket.on('data', (bytes) => reader.feed(bytes));
+    socket.on('error', () => {});
+    socket.on('close', () => this.up.killed || setTimeout(() => this.use(connect(this.port, '127.0.0.1')), 200));
+    const left = this.waiting.splice(0);
     void this.call('HELLO', 3);
+    left.forEach((call) => this.send(call));
   }
 
   /** @param {...(string | number | Uint8Array)} words @returns {Promise<any>} */
   call(...words) {
-    return new Promise((resolve, reject) => {
-      this.waiting.push((reply) => (reply instanceof RespError ? reject(reply) : resolve(reply)));
-      this.socket.write(request(words));
-    });
+    return new Promise((resolve, reject) => this.send({ words, resolve, reject }));
   }
 
-  /** Ends the process that leads a group, which `balsa up` starts again. */
-  async killLeader() {
+  /** @param {typeof this.waiting[0]} call */
+  send(call) {
+    this.waiting.push(call);
+    this.socket.write(request(call.words));
+  }
+
+  /**
+   * Halts the process that leads a group, for as long as somebody wants to look.
+   * @returns {Promise<() => void>} ends it, and `balsa up` starts it again
+   */
+  async haltLeader() {
     const nodes = Object.values(plain(await this.call('BALSA', 'AT', '*', 'BALSA', 'STATUS')));
     const leader = nodes.find((node) => node.groups.some((/** @type {any} */ group) => group.role === 'leader'));
-    process.kill(leader.pid, 'SIGKILL');
+    process.kill(leader.pid, 'SIGSTOP');
+    return () => {
+      process.kill(leader.pid, 'SIGKILL');
+    };
   }
 
   async stop() {
-    this.socket.destroy();
     this.up.removeAllListeners('exit');
     const ended = new Promise((resolve) => this.up.once('exit', resolve));
     this.up.kill('SIGTERM');
+    this.socket.destroy();
     await ended;
     await rm(this.directory, { recursive: true, force: true });
   }

@@ -74,6 +74,9 @@ export function complaints(all, memory) {
     }
   }
   for (const { node, status } of all) {
+    if (status?.['backup-trouble']) {
+      said.push(`${title(node.name)} can write no backup: ${status['backup-trouble']}`);
+    }
     const full = memory.bytes === 0 ? 0 : (status?.['used-bytes'] ?? 0) / memory.bytes;
     if (full > 0.9 && memory.refuses) {
       said.push(`${title(node.name)} uses ${Math.round(100 * full)} % of maxmemory: writes are refused when it is full.`);

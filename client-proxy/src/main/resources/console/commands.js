@@ -8,7 +8,7 @@ import { plain } from './resp.js';
 /** Of what does not say that it only reads, this does. */
 const READERS = new Set(['ping', 'echo', 'hello', 'auth', 'select', 'info', 'time', 'role', 'lastsave', 'wait', 'lolwut',
   'acl cat', 'acl dryrun', 'acl getuser', 'acl help', 'acl list', 'acl log', 'acl users', 'acl whoami',
-  'balsa at', 'balsa digest', 'balsa events', 'balsa help', 'balsa history', 'balsa keys', 'balsa status',
+  'balsa at', 'balsa backups', 'balsa digest', 'balsa events', 'balsa help', 'balsa history', 'balsa keys', 'balsa slow', 'balsa status',
   'client getname', 'client id', 'client info', 'client list', 'client setname', 'cluster countkeysinslot', 'cluster info',
   'cluster keyslot', 'cluster links', 'cluster myid', 'cluster nodes', 'cluster shards', 'cluster slots', 'command',
   'command count', 'command docs', 'command getkeys', 'command info', 'command list', 'config get', 'function list',

@@ -1,15 +1,25 @@
-import { Reader, RespError, request } from './resp.js';
+import { Reader, RespError, joined, request } from './resp.js';
 
 const FRAME_BYTES = 512 << 10;
+const CUT = 'The connection was closed before the reply came.';
 
-/** A connection to the server: a client like any other, whose bytes come through a WebSocket. */
+/**
+ * A connection to the server: a client like any other, whose bytes come through a WebSocket. What is called at once, or
+ * before it is open, leaves together.
+ */
 export class Link {
   /** @type {{resolve: (reply: any) => void, reject: (why: Error) => void}[]} */
   #waiting = [];
+  /** @type {Uint8Array[]} */
+  #leaving = [];
   #closed = false;
 
-  /** @param {WebSocket} socket that is open */
-  constructor(socket) {
+  constructor() {
+    const address = new URL('resp', document.baseURI);
+    address.protocol = address.protocol.replace('http', 'ws');
+    address.hash = '';
+    const socket = new WebSocket(address);
+    socket.binaryType = 'arraybuffer';
     this.socket = socket;
     /** Called once, when the connection has ended. */
     this.onClose = () => {};
@@ -21,21 +31,13 @@ export class Link {
         call?.resolve(reply);
       }
     });
+    let opened = false;
+    socket.onopen = () => {
+      opened = true;
+      this.#send();
+    };
     socket.onmessage = (event) => reader.feed(new Uint8Array(event.data));
-    socket.onclose = () => this.#end();
-  }
-
-  /** @returns {Promise<Link>} */
-  static open() {
-    return new Promise((resolve, reject) => {
-      const address = new URL('resp', document.baseURI);
-      address.protocol = address.protocol.replace('http', 'ws');
-      address.hash = '';
-      const socket = new WebSocket(address);
-      socket.binaryType = 'arraybuffer';
-      socket.onopen = () => resolve(new Link(socket));
-      socket.onclose = () => reject(new Error('The server does not answer.'));
-    });
+    socket.onclose = () => this.#end(opened ? CUT : 'The server does not answer.');
   }
 
   /**
@@ -49,24 +51,33 @@ export class Link {
     }
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
-      const bytes = request(words);
+      if (this.#leaving.push(request(words)) === 1) {
+        queueMicrotask(() => this.#send());
+      }
+    });
+  }
+
+  #send() {
+    if (this.socket.readyState === WebSocket.OPEN) {
+      const bytes = joined(this.#leaving.splice(0));
       for (let at = 0; at < bytes.length; at += FRAME_BYTES) {
         this.socket.send(bytes.subarray(at, at + FRAME_BYTES));
       }
-    });
+    }
   }
 
   close() {
     this.onClose = () => {};
     this.socket.close();
-    this.#end();
+    this.#end(CUT);
   }
 
-  #end() {
+  /** @param {string} why */
+  #end(why) {
     if (!this.#closed) {
       this.#closed = true;
       const left = this.#waiting.splice(0);
-      left.forEach((call) => call.reject(new Error('The connection was closed before the reply came.')));
+      left.forEach((call) => call.reject(new Error(why)));
       this.onClose();
     }
   }

@@ -1,11 +1,13 @@
 import { Component, h, render } from './lib/preact.module.js';
 import { RespError } from './resp.js';
-import { login, logout, session } from './session.js';
+import { first, login, logout, session } from './session.js';
+import { Backups } from './views/backups.js';
 import { Clients } from './views/clients.js';
 import { CommandLine } from './views/command.js';
 import { Groups } from './views/groups.js';
 import { Keys } from './views/keys.js';
 import { Login } from './views/login.js';
+import { Memory } from './views/memory.js';
 import { Overview } from './views/overview.js';
 import { Slow } from './views/slow.js';
 import { Users } from './views/users.js';
@@ -16,10 +18,12 @@ const AGAIN_MILLIS = 1500;
 const VIEWS = {
   overview: { name: 'Overview', view: Overview },
   groups: { name: 'Groups', view: Groups },
+  memory: { name: 'Memory', view: Memory },
   keys: { name: 'Keys', view: Keys },
   slow: { name: 'Slow', view: Slow },
   clients: { name: 'Clients', view: Clients },
   users: { name: 'Users', view: Users },
+  backups: { name: 'Backups', view: Backups },
   command: { name: 'Command line', view: CommandLine },
 };
 
@@ -35,17 +39,17 @@ class App extends Component {
 
   componentDidMount() {
     addEventListener('hashchange', () => this.setState(place()));
-    void this.open();
+    void this.open(undefined, undefined, first);
   }
 
-  /** @param {string} [name] @param {string} [password] */
-  open = async (name, password) => {
+  /** @param {string} [name] @param {string} [password] @param {Promise<void>} [opening] */
+  open = async (name, password, opening = login(name, password)) => {
     try {
-      await login(name, password);
+      await opening;
       if (session.link !== null) {
         session.link.onClose = () => {
           this.setState({ phase: 'connecting', problem: 'The connection was lost.' });
-          setTimeout(this.open, AGAIN_MILLIS);
+          setTimeout(() => this.open(), AGAIN_MILLIS);
         };
       }
       this.setState({ phase: 'open', problem: '' });
@@ -54,7 +58,7 @@ class App extends Component {
         this.setState({ phase: 'login', problem: name === undefined ? '' : error.message });
       } else {
         this.setState({ problem: /** @type {Error} */ (error).message });
-        setTimeout(this.open, AGAIN_MILLIS);
+        setTimeout(() => this.open(), AGAIN_MILLIS);
       }
     }
   };
@@ -74,6 +78,8 @@ class App extends Component {
       h('header', { class: 'top' }, h('a', { class: 'brand', href: '#/overview' }, 'Balsa'),
         h('nav', { 'aria-label': 'Views' }, Object.entries(VIEWS).map(([key, { name }]) => h('a', {
           key, href: `#/${key}`, 'aria-current': key === view ? 'page' : undefined,
+          // On a phone there is no room for all of them.
+          ref: (/** @type {HTMLElement | null} */ link) => key === view && link?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
         }, name))),
         h('label', { class: 'switch' }, h('input', {
           type: 'checkbox', role: 'switch', checked: changes,
@@ -83,8 +89,8 @@ class App extends Component {
           },
         }), 'Allow changes'),
         h('button', { class: 'plain', onClick: this.leave, title: 'Log out' }, session.user || 'default')),
-      h('main', {}, h('h1', { class: 'unseen' }, VIEWS[view].name), phase === 'connecting'
-        ? h('p', { class: problem ? 'problem' : 'quiet', role: 'status' }, problem ? `${problem} Trying again.` : 'Connecting')
+      h('main', {}, h('h1', { class: 'unseen' }, VIEWS[view].name), phase === 'connecting' && problem
+        ? h('p', { class: 'problem', role: 'status' }, `${problem} Trying again.`)
         : h(VIEWS[view].view, { key: view, about, changes })),
     ];
   }

@@ -6,8 +6,18 @@ import { escaped, text } from './bytes.js';
 /** More escapes than this are not worth an element each. */
 const LONG = 4000;
 
-/** What is asked again every two seconds while the tab is seen. Who extends it says what {@link Live#load} gives. */
+/** What takes long to say is asked for less often: at most this part of the time. */
+const ASKING_PART = 0.05;
+
+/** But not more seldom than that: a node that stands still makes answers late, too, and then people look. */
+const TURNS_MAX = 5;
+
+/**
+ * What is asked again and again while the tab is seen. All pages ask at the same moments, because the server answers
+ * those who ask together once. Who extends it says what {@link Live#load} gives.
+ */
 export class Live extends Component {
+  /** Milliseconds. */
   every = 2000;
   #stopped = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -25,6 +35,7 @@ export class Live extends Component {
   }
 
   #seen = () => {
+    clearTimeout(this.#timer);
     if (!document.hidden) {
       void this.refresh();
     }
@@ -33,12 +44,15 @@ export class Live extends Component {
   /** Asks now; the next time is counted from here. */
   async refresh() {
     clearTimeout(this.#timer);
+    const from = Date.now();
     const update = await this.load().then((found) => ({ ...found, error: null }), (error) => ({ error }));
     if (!this.#stopped) {
       this.setState(update);
       clearTimeout(this.#timer);
       if (!document.hidden) {
-        this.#timer = setTimeout(() => this.refresh(), this.every);
+        const now = Date.now();
+        const turns = Math.min(TURNS_MAX, Math.max(1, Math.ceil((now - from) / ASKING_PART / this.every)));
+        this.#timer = setTimeout(() => this.refresh(), this.every * turns - now % this.every);
       }
     }
   }
@@ -119,6 +133,21 @@ export const MARKS = { leads: '●', follows: '○', behind: '◐', down: '✕' 
 /** @param {{state: keyof typeof MARKS, children?: Children}} props */
 export function Mark({ state, children }) {
   return h('span', { class: `mark ${state}` }, h('span', { 'aria-hidden': 'true' }, MARKS[state]), ' ', children);
+}
+
+/**
+ * Parts of a whole, drawn to scale; a part's name is there for who points at it.
+ * @param {{parts: {name: string, size: number}[], whole: number, show?: (size: number) => string}} props
+ */
+export function Bar({ parts, whole, show }) {
+  const said = parts.filter((part) => part.size > 0).map((part) => `${part.name} ${show?.(part.size) ?? `${Math.round(100 * part.size / (whole || 1))} %`}`);
+  let at = 0;
+  return h('svg', { class: 'bar', viewBox: '0 0 100 1', preserveAspectRatio: 'none', role: 'img', 'aria-label': said.join(', ') || 'nothing' },
+    h('title', {}, said.join(', ')), parts.map((part, i) => {
+      const width = 100 * part.size / (whole || 1);
+      at += width;
+      return h('rect', { key: i, class: `part${i}`, x: at - width, width: Math.max(0, width - (parts.length > 1 ? 0.6 : 0)), height: 1 });
+    }));
 }
 
 /** A button that asks once more. */

@@ -26,9 +26,10 @@ export class Past {
     }
   }
 
-  /** What a node said last; nothing if it has not. @param {string} node @param {string} figure @returns {number | undefined} */
-  newest(node, figure) {
-    return this.#nodes.get(node)?.figures[figure].at(-1);
+  /** What a node said of the end of a line; nothing if it has not. @param {string} node @param {string} figure @param {Line} line */
+  newest(node, figure, line) {
+    const told = this.#nodes.get(node);
+    return told === undefined ? 0 : Math.max(0, at(told, figure, line.last));
   }
 
   /**

@@ -38,6 +38,11 @@ export function request(words) {
     const bytes = word instanceof Uint8Array ? word : ENCODER.encode(String(word));
     parts.push(ENCODER.encode(`$${bytes.length}\r\n`), bytes, ENCODER.encode('\r\n'));
   }
+  return joined(parts);
+}
+
+/** @param {Uint8Array[]} parts */
+export function joined(parts) {
   const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
   for (const part of parts) {

@@ -14,21 +14,23 @@ export const session = { user: '', link: null, nodes: [], changes: false };
 let credentials = [];
 /** Whether the user may not ask other nodes: he is not refused it again and again. */
 let alone = false;
+/** Done when it is known which nodes there are. */
+let known = Promise.resolve();
 
-/** @returns {Promise<Link>} a connection of its own with the same rights */
-export async function connect() {
-  const link = await Link.open();
-  try {
-    await link.call('HELLO', 3, ...credentials, 'SETNAME', 'console');
-  } catch (refused) {
-    link.close();
-    throw refused;
-  }
-  return link;
+/**
+ * A connection of its own with the same rights.
+ * @returns {{link: Link, greeted: Promise<any>}} takes commands at once; greeted: fails if the server refuses who comes
+ */
+export function connect() {
+  const link = new Link();
+  const greeted = link.call('HELLO', 3, ...credentials, 'SETNAME', 'console');
+  greeted.catch(() => link.close());
+  return { link, greeted };
 }
 
 /**
- * Opens the shared connection. Throws what the server says if name or password are wrong, or are needed.
+ * Opens the shared connection, which takes commands from then on: they leave with the greeting. Throws what the server
+ * says if name or password are wrong, or are needed.
  * @param {string} [name] without one: as before
  * @param {string} [password]
  */
@@ -37,17 +39,24 @@ export async function login(name, password = '') {
   if (name !== undefined) {
     credentials = ['AUTH', name || 'default', password];
   }
+  const { link, greeted } = connect();
+  const user = link.call('ACL', 'WHOAMI').then(plain, () => name || 'default');
+  session.link = link;
+  alone = false;
+  known = learn(link);
   try {
-    const link = await connect();
-    session.user = plain(await link.call('ACL', 'WHOAMI').catch(() => name || 'default'));
-    session.nodes = await nodes(link);
-    alone = false;
-    session.link = link;
+    await greeted;
+    session.user = await user;
   } catch (refused) {
     credentials = before;
+    session.link = null;
     throw refused;
   }
 }
+
+/** The first connection: it opens while the rest of the page is still on its way. */
+export const first = login();
+first.catch(() => {});
 
 export function logout() {
   credentials = [];
@@ -55,17 +64,13 @@ export function logout() {
   session.link = null;
 }
 
-/** @param {Link} link @returns {Promise<Node[]>} none if the user may not know */
-async function nodes(link) {
-  try {
-    const status = plain(await link.call('BALSA', 'STATUS'));
-    return status.nodes.map((/** @type {any} */ node, /** @type {number} */ i) => ({
-      id: node.id, host: node.host, port: node.port,
-      name: /^[0-9a-f]{40}$/.test(node.id) ? `node ${i + 1}` : node.id,
-    }));
-  } catch {
-    return [];
-  }
+/** Which nodes there are; none if the user may not know. @param {Link} link */
+async function learn(link) {
+  const status = await link.call('BALSA', 'STATUS').then(plain, () => ({ nodes: [] }));
+  session.nodes = status.nodes.map((/** @type {any} */ node, /** @type {number} */ i) => ({
+    id: node.id, host: node.host, port: node.port,
+    name: /^[0-9a-f]{40}$/.test(node.id) ? `node ${i + 1}` : node.id,
+  }));
 }
 
 /**
@@ -84,10 +89,17 @@ export function call(...words) {
  * @returns {Promise<Said[]>}
  */
 export async function everywhere(...words) {
+  await known;
   if (session.nodes.length > 1 && !alone) {
     try {
       const replies = new Map((await call('BALSA', 'AT', '*', ...words)).entries
         .map((/** @type {any[]} */ [id, reply]) => [plain(id), reply]));
+      const same = replies.size === session.nodes.length && session.nodes.every((node) => replies.has(node.id));
+      if (!same && session.link !== null) {
+        // One has come, or gone.
+        known = learn(session.link);
+        await known;
+      }
       return session.nodes.filter((node) => replies.has(node.id)).map((node) => ({ node, reply: replies.get(node.id) }));
     } catch (refused) {
       if (!(refused instanceof RespError) || refused.code === 'NOPERM' && !refused.message.includes('balsa|at')) {

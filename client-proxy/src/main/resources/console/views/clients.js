@@ -10,6 +10,7 @@ const SHOWN_MAX = 500;
 const LINK = 'balsa-front';
 
 export class Clients extends Live {
+  every = 5000;
   /** @type {{clients?: Client[], error?: Error, find: string}} */
   state = { find: '' };
 

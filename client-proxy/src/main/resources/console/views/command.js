@@ -68,11 +68,12 @@ export class CommandLine extends Component {
       throw new Error('This may change something. Switch "Allow changes" on first.');
     }
     if (own === null) {
-      const opened = await connect();
-      opened.onClose = () => {
+      const { link, greeted } = connect();
+      await greeted;
+      link.onClose = () => {
         own = null;
       };
-      own = opened;
+      own = link;
     }
     return own.call(...given);
   }

@@ -1,5 +1,5 @@
 import { Component, h } from '../lib/preact.module.js';
-import { fromAddress, same, toAddress } from '../bytes.js';
+import { fromAddress, same, text, toAddress } from '../bytes.js';
 import { Bytes, Choice, Problem, Search, Section } from '../parts.js';
 import { plain } from '../resp.js';
 import { call } from '../session.js';
@@ -19,7 +19,19 @@ export class Keys extends Component {
   turn = 0;
 
   componentDidMount() {
-    void this.find();
+    this.componentDidUpdate({ about: '' });
+    if (this.turn === 0) {
+      void this.find();
+    }
+  }
+
+  /** An address may ask for what begins alike: "?user:". @param {{about: string}} before */
+  componentDidUpdate(before) {
+    const { about } = this.props;
+    if (about !== before.about && about.startsWith('?')) {
+      const name = text(fromAddress(about.slice(1)));
+      this.setState({ pattern: name === null ? '' : `${name.replace(/[*?[\]\\]/g, '\\$&')}*`, type: '' }, this.find);
+    }
   }
 
   /** @param {Event} [event] */
@@ -56,11 +68,11 @@ export class Keys extends Component {
   render() {
     const { pattern, type, keys, cursor, busy, error, make } = this.state;
     const { about, changes } = this.props;
-    const open = about === '' ? null : fromAddress(about);
+    const open = about === '' || about.startsWith('?') ? null : fromAddress(about);
     return h('div', { class: `split ${open ? 'opened' : ''}` }, h(Section, { title: 'Keys' },
       h('form', { class: 'line', role: 'search', onSubmit: this.find },
         h('div', { class: 'grows' }, h(Search, {
-          label: 'Find keys', hint: 'user:* or part of a name', value: pattern, onInput: (text) => this.setState({ pattern: text }),
+          label: 'Find keys', hint: 'user:* or part of a name', value: pattern, onInput: (typed) => this.setState({ pattern: typed }),
         })),
         h(Choice, { label: 'Type', any: 'any type', choices: TYPES, value: type, onChoose: (one) => this.setState({ type: one }, this.find) }),
         h('button', {}, 'Find')),
@@ -75,7 +87,7 @@ export class Keys extends Component {
           event.preventDefault();
           location.hash = `#/keys/${toAddress(new TextEncoder().encode(make))}`;
         },
-      }, h('div', { class: 'grows' }, h(Search, { type: 'text', label: 'Name of a new key', value: make, onInput: (text) => this.setState({ make: text }) })),
+      }, h('div', { class: 'grows' }, h(Search, { type: 'text', label: 'Name of a new key', value: make, onInput: (typed) => this.setState({ make: typed }) })),
       h('button', { disabled: make === '' }, 'Add key'))),
     open === null ? h('p', { class: 'quiet hint' }, 'Choose a key to see what it holds.')
       : h(Key, { key: about, name: open, changes, onGone: this.find }));

@@ -13,17 +13,18 @@ import { everywhere, session } from '../session.js';
  */
 
 const EVENTS_SHOWN = 12;
+/** What changes slowly is asked for each so many times. */
+const SLOWLY = 3;
 
 export class Overview extends Live {
   /** @type {{members?: Member[], events?: Event[], memory: {bytes: number, refuses: boolean}, error?: Error}} */
   state = { memory: { bytes: 0, refuses: false } };
   past = new Past();
-  /** @type {ReturnType<typeof limit> | undefined} */
-  limit;
 
   async load() {
-    this.limit ??= limit();
-    const [all, events, memory] = await Promise.all([members(), happened(), this.limit, this.past.update().catch(() => {})]);
+    const turn = Math.round(Date.now() / this.every);
+    const slowly = this.state.members === undefined || turn % SLOWLY === 0 ? [happened(), limit(), this.past.update().catch(() => {})] : [];
+    const [all, events = this.state.events, memory = this.state.memory] = await Promise.all([members(), ...slowly]);
     return { members: all, events, memory };
   }
 
@@ -46,7 +47,7 @@ export class Overview extends Live {
     const keys = groups(all).reduce((sum, group) => sum + group.at.keys, 0);
     return h('dl', { class: 'figures' },
       h(Chart, { label: 'requests a second', value: count(requests.points.at(-1) ?? 0), past: requests, show: count }),
-      h(Chart, { label: 'for a request, on average', value: duration(last(micros) / (last(requests) || 1)), past: mean, show: duration }),
+      h(Chart, { label: 'average request', value: duration(last(micros) / (last(requests) || 1)), past: mean, show: duration }),
       h(Chart, {
         label: `${max > 0 ? `of ${bytes(max)}` : 'used'} by ${many(keys, 'key')}`, past: this.past.line('used-bytes', Math.max), show: bytes,
         value: max > 0 ? `${Math.round(100 * used / max)} %` : bytes(used),
@@ -64,6 +65,7 @@ export class Overview extends Live {
   /** @param {Member[]} all */
   #nodes(all) {
     const led = groups(all);
+    const requests = this.past.line('requests');
     return h(Section, { title: 'Nodes' }, h(Table, {
       label: 'Nodes',
       columns: [{ name: 'node' }, { name: 'address' }, { name: 'leads', number: true }, { name: 'requests/s', number: true },
@@ -72,7 +74,7 @@ export class Overview extends Live {
       rows: all.map(({ node, status }) => ({
         key: node.id, class: status === null ? 'bad' : '', cells: status === null ? [node.name, `${node.host}:${node.port}`, '✕ down']
           : [node.name, `${node.host}:${node.port}`, count(led.filter((group) => group.leader?.node === node).length),
-            count(this.past.newest(node.id, 'requests') ?? 0), count(status.clients), bytes(status['resident-bytes']),
+            count(this.past.newest(node.id, 'requests', requests)), count(status.clients), bytes(status['resident-bytes']),
             span(Math.round(status['uptime-millis'] / 1000)), status.version],
       })),
     }));

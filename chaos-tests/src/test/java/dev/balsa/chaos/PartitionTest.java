@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,8 +55,10 @@ class PartitionTest {
             System.out.println("milliseconds from the cut to a write on the other side: "
                     + (System.nanoTime() - cut) / 1_000_000);
 
-            assertThat(answer(old, "GET", "k")).as("a read at the old leader").doesNotContain("before");
+            // Each waits for a leader until it is refused.
+            CompletableFuture<String> read = CompletableFuture.supplyAsync(() -> answer(old, "GET", "k"));
             assertThat(answer(old, "SET", "k", "lost")).as("a write at the old leader").isNotEqualTo("+OK");
+            assertThat(read.join()).as("a read at the old leader").doesNotContain("before");
 
             network.heal(old.number());
             await().atMost(PATIENCE).until(() -> answer(old, "GET", "k").equals("$after"));
@@ -65,7 +68,7 @@ class PartitionTest {
         }
     }
 
-    private static String answer(NodeProcess node, String... command) throws IOException {
+    private static String answer(NodeProcess node, String... command) {
         try (RespSocket socket = node.ports().connect(8_000)) {
             return socket.call(command);
         } catch (SocketTimeoutException silent) {

@@ -10,7 +10,9 @@ import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replicas that replayed, restarted or were restored from a snapshot hold the same bytes, whatever their types. */
 class ReplicaDigestTest {
     private static final int CONNECTIONS_LOST_MAX = 5;
+    /** Commands that are sent together: fewer entries of the log, with more in each. */
+    private static final int AT_ONCE = 10;
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -41,7 +45,8 @@ class ReplicaDigestTest {
             }
             cluster.node(3).start();
             write(cluster.node(2), writes, 2_000);
-            Until.serves(cluster.node(3));
+            // It serves before that: others answer for it.
+            Until.allAreSame(cluster);
             assertThat(Files.readString(cluster.node(3).log())).as("node 3 was restored").contains("loaded the snapshot");
 
             // Node 2 replays its own snapshot and log.
@@ -60,10 +65,12 @@ class ReplicaDigestTest {
         int done = 0;
         for (int attempt = 0; done < commands; attempt++) {
             try (RespSocket socket = node.ports().connect(20_000)) {
-                for (; done < commands; done++) {
-                    String reply = socket.call(writes.next());
-                    assertThat(reply).doesNotStartWith("-TRYAGAIN").doesNotStartWith("-CLUSTERDOWN")
-                            .doesNotStartWith("-ERR internal").doesNotStartWith("-ERR unknown command");
+                while (done < commands) {
+                    List<List<String>> some = Stream.generate(() -> List.of(writes.next())).limit(AT_ONCE).toList();
+                    done += AT_ONCE;
+                    assertThat(socket.calls(some)).allSatisfy(reply -> assertThat(reply).doesNotStartWith("-TRYAGAIN")
+                            .doesNotStartWith("-CLUSTERDOWN").doesNotStartWith("-ERR internal")
+                            .doesNotStartWith("-ERR unknown command"));
                 }
             } catch (IOException broken) {
                 // By a change of leader while a write was under way: whether it happened, all replicas agree.

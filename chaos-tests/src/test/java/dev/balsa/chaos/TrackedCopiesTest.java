@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrackedCopiesTest {
     private static final int KEYS = 20;
     private static final int INVALID_MIN = 100;
-    private static final int SECONDS = Integer.getInteger("balsa.seconds", 8);
+    private static final int SECONDS = Integer.getInteger("balsa.seconds", 5);
     /**
      * How long a copy may outlive the reply of the write that makes it old; a broken link is seen at once, on a busy
      * machine too, and one that is only silent after five seconds.

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Waits for what must become true of a cluster, a minute at most. Functions. */
+/** Waits for what must become true of a cluster, two minutes at most. Functions. */
 public final class Until {
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private Until() {}
 

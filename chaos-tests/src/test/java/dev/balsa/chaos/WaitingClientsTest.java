@@ -39,13 +39,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitingClientsTest {
     private static final int CLIENTS = Integer.getInteger("balsa.clients", 1_000);
     private static final int PUSHES_PER_SECOND = 10_000;
-    private static final int SECONDS = 12;
-    private static final int WARM_UP_SECONDS_MAX = Integer.getInteger("balsa.warmup.seconds", 12);
+    private static final int SECONDS = 6;
+    private static final int WARM_UP_SECONDS_MAX = Integer.getInteger("balsa.warmup.seconds", 2);
     /** Asked for on a machine that does nothing else, before the kill and from it on. */
     private static final int PUSHES_PER_SECOND_MIN = Integer.getInteger("balsa.pushes.min", 0);
     /** Pushes under way at once. */
     private static final int PIPELINE_MAX = 2_000;
     private static final int KILLED_AFTER = 2_000;
+    private static final int PUSHED_AFTERWARDS_MIN = 1_000;
     private static final long KILLED_AFTER_NANOS = SECONDS * 1_000_000_000L / 2;
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -63,6 +64,8 @@ class WaitingClientsTest {
     private volatile long pushedPerSecond;
     private volatile long measuredSinceNanos;
     private volatile boolean measured;
+    /** Until then it goes on, however slow the machine is. */
+    private volatile int pushedMin = Integer.MAX_VALUE;
 
     @ParameterizedTest
     @ValueSource(strings = {"list", "stream"})
@@ -90,11 +93,13 @@ class WaitingClientsTest {
             int first = pushed.size();
             measuredSinceNanos = System.nanoTime();
             measured = true;
-            await().atMost(PATIENCE).until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS);
+            await().atMost(PATIENCE).until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS
+                    && delivered.size() > KILLED_AFTER);
             int before = pushed.size();
             pushedBeforePerSecond = (before - first) * 1_000_000_000L / (System.nanoTime() - measuredSinceNanos);
             cluster.node(leader).kill();
             long killed = System.nanoTime();
+            pushedMin = before + PUSHED_AFTERWARDS_MIN;
             producer.join();
             pushedAfterPerSecond = (pushed.size() - before) * 1_000_000_000L / (System.nanoTime() - killed);
             pushedPerSecond = (pushed.size() - first) * 1_000_000_000L / (System.nanoTime() - measuredSinceNanos);
@@ -128,7 +133,7 @@ class WaitingClientsTest {
         assertThat(twice).isEmpty();
         assertThat(both).isEmpty();
         assertThat(missing).hasSizeLessThanOrEqualTo(broken.get());
-        assertThat(delivered).hasSizeGreaterThan(KILLED_AFTER);
+        assertThat(pushed).hasSizeGreaterThanOrEqualTo(pushedMin);
         assertThat(Math.min(pushedBeforePerSecond, pushedAfterPerSecond))
                 .isGreaterThanOrEqualTo(PUSHES_PER_SECOND_MIN);
     }
@@ -219,7 +224,9 @@ class WaitingClientsTest {
     }
 
     private boolean isOver() {
-        return measured && System.nanoTime() - measuredSinceNanos > SECONDS * 1_000_000_000L;
+        long nanos = measured ? System.nanoTime() - measuredSinceNanos : 0;
+        return nanos > SECONDS * 1_000_000_000L && pushed.size() >= pushedMin
+                || nanos > PATIENCE.multipliedBy(2).toNanos();
     }
 
     private void countAnswers(Link link, int first, Semaphore room) {

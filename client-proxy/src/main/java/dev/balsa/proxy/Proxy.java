@@ -96,6 +96,7 @@ public final class Proxy implements AutoCloseable {
             proxy.close();
             throw e;
         }
+        topology.upstreams().follow(settings);
         settings.checkAllAreFollowed();
         topology.start();
         if (http != null) {

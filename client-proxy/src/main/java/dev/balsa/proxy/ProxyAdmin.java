@@ -23,6 +23,7 @@ final class ProxyAdmin implements Backend {
     private static final String DOWN = "CLUSTERDOWN The cluster is down";
 
     private final Topology topology;
+    private final AtNodes atNodes;
     private final ProxySettings own;
     private final Runnable shutdown;
     private final Runnable resetStats;
@@ -39,6 +40,7 @@ final class ProxyAdmin implements Backend {
     ProxyAdmin(Topology topology, ProxySettings own, Runnable shutdown, Runnable resetStats,
             Supplier<CommandIndex> commands) {
         this.topology = topology;
+        this.atNodes = new AtNodes(topology.upstreams());
         this.own = own;
         this.shutdown = shutdown;
         this.resetStats = resetStats;
@@ -50,8 +52,7 @@ final class ProxyAdmin implements Backend {
         Args kept = RequestBytes.copy(given);
         switch (request.spec().name()) {
             case "shutdown" -> shutdown(request, kept);
-            case "balsa|at" ->
-                AtNodes.answer(request, kept, topology.upstreams(), topology.map(), commands.get());
+            case "balsa|at" -> atNodes.answer(request, kept, topology.map(), commands.get());
             case "config|get" -> answer(request, own.get(request, kept, args -> one(request, args)));
             case "config|set" -> answer(request, own.set(kept, args -> all(request, args)));
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));

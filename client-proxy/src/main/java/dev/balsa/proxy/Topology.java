@@ -54,6 +54,8 @@ final class Topology implements ClusterView, LeaderSource {
         final ClusterMap map;
         final SlotMap slots;
         final AtomicReferenceArray<String> leaders;
+        /** Who the log says leads, which does not repeat itself while nodes name one that is down. */
+        final AtomicReferenceArray<String> logged;
         final @Nullable Backend[] backends;
 
         Known(ClusterMap map) {
@@ -64,6 +66,7 @@ final class Topology implements ClusterView, LeaderSource {
                 ids = Math.max(ids, group.id() + 1);
             }
             leaders = new AtomicReferenceArray<>(ids);
+            logged = new AtomicReferenceArray<>(ids);
             backends = new @Nullable Backend[ids];
             for (ClusterMap.Group group : map.groups()) {
                 leaders.set(group.id(), "");
@@ -216,7 +219,8 @@ final class Topology implements ClusterView, LeaderSource {
     }
 
     private static void lead(Known now, int group, String address) {
-        if (!address.equals(now.leaders.getAndSet(group, address))) {
+        now.leaders.set(group, address);
+        if (!address.equals(now.logged.getAndSet(group, address))) {
             log.info("group {} is led at {}", group, address);
         }
     }

@@ -1,42 +1,43 @@
 package dev.balsa.node;
 
+import dev.balsa.node.backup.BackupDuty;
 import dev.balsa.node.cluster.FoundedMap;
 import dev.balsa.node.cluster.LeaderSpread;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.PreferredLeaders;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.KeyEventSink;
-import dev.balsa.node.engine.shared.ScriptLimits;
-import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.export.SlotsUsed;
+import dev.balsa.node.feed.Feeds;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.mirror.Mirror;
+import dev.balsa.node.mirror.Moments;
+import dev.balsa.node.lending.LoanSteward;
+import dev.balsa.node.moving.GroupSteward;
+import dev.balsa.node.moving.Groups;
+import dev.balsa.node.moving.RedisOrders;
+import dev.balsa.node.moving.ReplicaSteward;
+import dev.balsa.node.moving.SlotMoves;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.observe.Administration;
-import dev.balsa.node.observe.CommandStats;
 import dev.balsa.node.observe.LatencyEvents;
 import dev.balsa.node.observe.NodeState;
 import dev.balsa.node.observe.SlowLog;
+import dev.balsa.node.observe.SlowRequests;
 import dev.balsa.node.observe.Versions;
 import dev.balsa.node.replication.DumpFile;
-import dev.balsa.node.replication.EvictionSettings;
-import dev.balsa.node.replication.GroupEnvironment;
 import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.MessageSink;
 import dev.balsa.node.replication.SavePoints;
-import dev.balsa.node.replication.SlotGroupConfig;
 import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.RespServer;
@@ -48,29 +49,20 @@ import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsLinks;
 import dev.balsa.proxy.upstream.ChannelLinks;
 import dev.balsa.proxy.upstream.UpstreamSettings;
-import dev.balsa.raft.GroupStatus;
-import dev.balsa.raft.RaftConfig;
-import dev.balsa.raft.RaftHost;
-import dev.balsa.raft.RaftLimits;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,10 +77,7 @@ final class Node implements AutoCloseable {
     /** Of the time to stop, what closing takes after everybody was told. */
     private static final int CLOSING_MILLIS = 1_500;
     private static final int LOOK_SECONDS = 1;
-    /** Of {@code list-max-listpack-size}: what is less means the same. */
-    private static final int LIST_SIZE_LEAST = -5;
-    /** What a node without keys is taken to need. */
-    private static final long EMPTY_BYTES = 1024;
+    private static final int LOANS_MILLIS = 250;
 
     private final NodeConfig config;
     private final NodeView.Identity identity;
@@ -97,33 +86,32 @@ final class Node implements AutoCloseable {
     private final EventLoopGroup loops;
     private final @Nullable HttpPort http;
     private final ExecutorService background;
-    private final RaftHost raft;
-    private final List<HostedGroup> groups = new ArrayList<>();
+    private final List<HostedGroup> groups = new CopyOnWriteArrayList<>();
+    private final Replicas replicas;
     private final Tls tls;
     private final Listeners listeners;
     private final CompletableFuture<Integer> stopped = new CompletableFuture<>();
     private final AtomicBoolean leaving = new AtomicBoolean();
     private final Settings settings;
     private final SlowLog slowLog;
-    private final LatencyEvents latencyEvents;
-    private final CommandStats stats;
+    private final LatencyEvents latencyEvents = new LatencyEvents(System::currentTimeMillis);
+    private final SlowRequests slowRequests;
     private final DumpFile dump;
     private final NodeView view;
     private final NodeClusterView routes;
     private final Mirror mirror;
+    private final BackupDuty backups;
+    private final Feeds feeds;
     private final Administration administration;
     private final Front front;
     private final ChannelLinks channelLinks;
     private final NodeMembers members;
+    private final SlotMoves moves;
     private final KeyspaceNotifications notifications = new KeyspaceNotifications();
-    private volatile long maxMemoryBytes;
-    private volatile boolean syncEachBatch = true;
-    private volatile long snapshotLogBytes;
-    private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
-    private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
-    private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
-    private volatile long busyReplyMillis;
+    private final GroupSettings groupSettings;
     private volatile long spreadAfterMillis;
+    private volatile long replaceAfterSeconds;
+    private volatile String joins = "";
     private volatile long stopMillis;
 
     /** Starts everything; returns when the ports are open. */
@@ -142,21 +130,25 @@ final class Node implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("balsa-background").factory());
         this.settings = config.settings();
         followSettings();
+        this.groupSettings = new GroupSettings(settings, identity, groups, notifications);
         this.slowLog = new SlowLog(System::currentTimeMillis, this::client);
-        this.latencyEvents = new LatencyEvents(System::currentTimeMillis);
-        this.stats = new CommandStats(slowLog, latencyEvents);
+        this.slowRequests = new SlowRequests(slowLog, latencyEvents, System::currentTimeMillis, this::client);
         ClusterMap.Node self = self(map, nodeId);
         this.dump = newDump(self);
         this.view = new NodeView(identity, config, groups, dump, this::front, this::stop);
-        this.raft = openRaft(self);
-        startGroups(self);
-        this.mirror = new Mirror(groups, config, settings, this::front);
-        this.administration =
-                new Administration(view, settings, stats, slowLog, latencyEvents, this::ask, moreCommands());
+        this.replicas = newReplicas(self);
+        startGroups();
+        this.mirror = new Mirror(groups, config, settings, this::front,
+                new Moments.Others(nodeId, identity.leaders(), this::ask));
+        this.feeds = new Feeds(groups, mirror, settings, () -> Placement.missing(identity.map(), nodeId));
+        this.backups = new BackupDuty(settings, mirror.origin(), this::keepsBackups, config.dir());
+        this.administration = new Administration(view, settings, slowLog, slowRequests, latencyEvents, this::ask,
+                moreCommands());
         view.followers(mirror::followers);
+        view.backups(backups);
         TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
         UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(config.clusterSecret()).withTls(clusterTls);
-        this.routes = new NodeClusterView(identity, this::local, links);
+        this.routes = new NodeClusterView(identity, this::local, links, settings, loops.next());
         List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
         this.front = newFront(commands);
         administration.start(loops.next());
@@ -164,7 +156,7 @@ final class Node implements AutoCloseable {
         this.channelLinks = new ChannelLinks(front.channels(), front.invalidations(), links, loops.next(), routes::others);
         this.members = new NodeMembers(identity, groups, config.dir(), background,
                 new NodeMembers.Others(this::ask, () -> stop(false)));
-        spreadLeaders();
+        this.moves = lookAfterGroups();
         saveByItself();
         this.listeners = new Listeners(config.bind(), front, loops, tls);
         openPorts(clusterTls);
@@ -194,15 +186,21 @@ final class Node implements AutoCloseable {
                 clusterTls == null ? null : clusterTls.accepting(Tls.Port.CLUSTER));
     }
 
-    private RaftHost openRaft(ClusterMap.Node self) {
+    private Replicas newReplicas(ClusterMap.Node self) {
+        return new Replicas(config, identity, founded, groupSettings, loops, openRaft(self),
+                new HostedGroup.Surroundings(groupSettings, slowRequests, background, this::leaderHeard, this::fail),
+                groups);
+    }
+
+    private JRaftHost openRaft(ClusterMap.Node self) {
         JRaftHost host = new JRaftHost(
                 new JRaftHost.Listen(config.raftBind().isEmpty() ? self.host() : config.raftBind(), self.raftPort()),
                 RpcConfig.defaults("balsa").withName(self.raftAddress(), config.membersByName())
                         .withSecret(config.clusterSecret())
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
-        host.memberIds(identity.map().nodes().stream()
-                .collect(Collectors.toMap(ClusterMap.Node::raftAddress, ClusterMap.Node::id, (id, same) -> id)));
+        host.shareLog(config.dir());
+        host.memberIds(Replicas.ids(identity.map()));
         if (config.membersByName()) {
             host.requireOwnName(self.raftAddress());
         }
@@ -227,7 +225,7 @@ final class Node implements AutoCloseable {
                 task -> Thread.ofPlatform().daemon().name("balsa-dump").start(task));
     }
 
-    private void startGroups(ClusterMap.Node self) throws IOException {
+    private void startGroups() throws IOException {
         Staging found = FirstStart.begin(config);
         if (found == null || found.isAppendOnly()) {
             // Beside appendonly files the dump may be the newer one: it is kept under another name.
@@ -236,9 +234,7 @@ final class Node implements AutoCloseable {
         if (found == null) {
             RedisFiles.warn(config);
         }
-        for (ClusterMap.Group group : identity.map().groups()) {
-            groups.add(start(group, self));
-        }
+        replicas.start();
         if (found != null) {
             takeOver(found);
         }
@@ -250,33 +246,6 @@ final class Node implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("{} is not loaded, and cannot be renamed: {}", config.dumpFile(), e.toString());
         }
-    }
-
-    private HostedGroup start(ClusterMap.Group group, ClusterMap.Node self) {
-        EventLoop loop = loops.next();
-        String name = "g" + group.id();
-        List<String> peers = identity.map().nodes().stream()
-                .filter(node -> isFounder(group) || !node.id().equals(self.id()))
-                .map(ClusterMap.Node::raftAddress)
-                .toList();
-        Path directory = config.dir().resolve(name);
-        RaftConfig raftConfig = new RaftConfig(
-                name,
-                directory,
-                self.raftAddress(),
-                peers,
-                new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
-                new RaftConfig.Log(
-                        config.raftLog(), () -> syncEachBatch, config.logMemoryMaxBytes()),
-                RaftLimits.of(Math.max(64, config.entriesInFlightMax() * 4), config.diskReserveBytes()));
-        HostedGroup.Surroundings shared = new HostedGroup.Surroundings(
-                new Environment(), stats::ran, background, this::leaderHeard, this::fail);
-        return new HostedGroup(group, limits(), loop, shared, raft, raftConfig, new SecureRandom().nextLong());
-    }
-
-    /** Whether this node may found the group with the others. Else these have its data already. */
-    private boolean isFounder(ClusterMap.Group group) {
-        return identity.map().epoch() == 1 && !founded.isLost(group.id());
     }
 
     /** A server alone takes over the data of a Redis that it finds at its first start. */
@@ -293,76 +262,73 @@ final class Node implements AutoCloseable {
         FirstStart.end(config.dir());
     }
 
-    private SlotGroupConfig limits() {
-        return new SlotGroupConfig(
-                config.databases(),
-                config.arenaMaxBytes(),
-                config.batchMaxBytes(),
-                config.batchMaxCommands(),
-                config.commandMaxBytes(),
-                config.entriesInFlightMax(),
-                config.waitingMaxBytes(),
-                config.blockedClientsMax(),
-                config.applyQueueMaxBytes(),
-                () -> snapshotLogBytes,
-                config.snapshotBytesPerSecondMax(),
-                config.rdbCompression());
-    }
-
     private void saveByItself() {
         settings.onChange("save", value -> {
             dump.saveAt(new SavePoints(value));
             return null;
         });
-        var _ = loops.next().scheduleWithFixedDelay(() -> dump.look(System.currentTimeMillis()), LOOK_SECONDS,
-                LOOK_SECONDS, TimeUnit.SECONDS);
+        var _ = loops.next().scheduleWithFixedDelay(() -> {
+            if (Placement.hasAll(identity.map(), identity.nodeId())) {
+                dump.look(System.currentTimeMillis());
+            }
+        }, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         var _ = loops.next().scheduleWithFixedDelay(mirror::tick, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        var _ = loops.next().scheduleWithFixedDelay(backups::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        var _ = loops.next().scheduleWithFixedDelay(feeds::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** With one group there is nothing to spread. */
-    private void spreadLeaders() {
-        LeaderSpread spread = new LeaderSpread(groups.size() < 2 ? List.of()
-                : groups.stream().map(group -> new LedGroup(group, identity)).toList(), () -> spreadAfterMillis);
+    /** Whoever leads the first group; where not all nodes have every group, the first one that has. */
+    private boolean keepsBackups() {
+        ClusterMap map = identity.map();
+        List<String> whole =
+                map.nodes().stream().map(ClusterMap.Node::id).filter(node -> Placement.hasAll(map, node)).toList();
+        return whole.isEmpty() || whole.size() == map.nodes().size() ? groups.getFirst().raft().leadership().isLeader()
+                : whole.getFirst().equals(identity.nodeId());
+    }
+
+    private Groups allGroups() {
+        return new Groups(identity.leaders(), routes::backend, loops.next(),
+                () -> groupSettings.syncsEachBatch() && !feeds.areOn());
+    }
+
+    /** Who leads them, who their members are, which slots they have. */
+    private SlotMoves lookAfterGroups() {
+        Groups all = allGroups();
+        SlotMoves slots = new SlotMoves(groups, all);
+        LoanSteward loans = new LoanSteward(groups, all);
+        var _ = loops.next().scheduleWithFixedDelay(loans::look, LOANS_MILLIS, LOANS_MILLIS, TimeUnit.MILLISECONDS);
+        GroupSteward steward = new GroupSteward(groups, all, replicas::founding);
+        LeaderSpread spread = new LeaderSpread(() -> groups.stream()
+                .map(group -> new LedGroup(group, identity, view::wishes)).toList(), () -> spreadAfterMillis);
+        replicas.tell(new Replicas.Hearer() {
+            @Override
+            public void comes(HostedGroup group) {
+                feeds.add(group);
+                mirror.groupsChanged();
+            }
+
+            @Override
+            public void goes(HostedGroup group) {
+                feeds.remove(group);
+                mirror.groupsChanged();
+            }
+
+            @Override
+            public boolean counts(int group) throws IOException, InterruptedException {
+                return routes.elsewhere().counts(group);
+            }
+        });
+        ReplicaSteward places = new ReplicaSteward(groups, all, this::ask, () -> replaceAfterSeconds);
         var _ = loops.next().scheduleWithFixedDelay(() -> {
             spread.look(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             members.look();
+            slots.look();
+            replicas.look();
+            steward.look();
+            places.look();
+            routes.elsewhere().look();
         }, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** A group for {@link LeaderSpread}. Only its leader asks for more than who leads. */
-    private record LedGroup(HostedGroup group, NodeView.Identity identity) implements LeaderSpread.Led {
-        @Override
-        public String preferred() {
-            ClusterMap map = identity.map();
-            ClusterMap.Group row = map.group(group.spec().id());
-            ClusterMap.Node node = row == null ? null : map.node(PreferredLeaders.of(map, row));
-            return node == null || node.id().equals(identity.nodeId()) ? "" : node.raftAddress();
-        }
-
-        @Override
-        public String name() {
-            return group.slots().name();
-        }
-
-        @Override
-        public boolean isLeader() {
-            return group.raft().leadership().isLeader();
-        }
-
-        @Override
-        public GroupStatus status() {
-            return group.raft().status();
-        }
-
-        @Override
-        public boolean savesSnapshot() {
-            return group.saved().view().runningSinceMillis() != 0;
-        }
-
-        @Override
-        public CompletableFuture<Boolean> handOver(String raftAddress) {
-            return group.handOver(raftAddress);
-        }
+        return slots;
     }
 
     private NodeState.@Nullable Client client(long id) {
@@ -379,7 +345,34 @@ final class Node implements AutoCloseable {
     }
 
     private List<AdminRow> moreCommands() {
-        return Stream.concat(mirror.table().stream(), Stream.of(new AdminRow("balsa|at", this::at))).toList();
+        return Stream.concat(Stream.of(new AdminRow("balsa|at", this::at), feeds.row(),
+                new AdminRow("cluster|failover", this::failover), new AdminRow("cluster|forget", this::forget),
+                new AdminRow("cluster|meet", this::meet)),
+                mirror.table().stream()).toList();
+    }
+
+    private void failover(AdminCall call) {
+        redisOrders().failover(call);
+    }
+
+    private void forget(AdminCall call) {
+        redisOrders().forget(call);
+    }
+
+    private void meet(AdminCall call) {
+        new Meeting(view, groups, this::ask, address -> {
+            joins = address;
+            stop(false);
+        }).run(call);
+    }
+
+    /** The address of the cluster that it ends for, to join that; empty: it ends for good. */
+    String joins() {
+        return joins;
+    }
+
+    private RedisOrders redisOrders() {
+        return new RedisOrders(view, groups.getFirst(), allGroups(), this::ask);
     }
 
     private void at(AdminCall call) {
@@ -388,17 +381,13 @@ final class Node implements AutoCloseable {
     }
 
     private @Nullable Backend local(int group) {
-        for (HostedGroup hosted : groups) {
-            if (hosted.spec().id() == group) {
-                return hosted.slots();
-            }
-        }
-        return null;
+        return feeds.group(group);
     }
 
     private void leaderHeard(int group, long term, String raftAddress) {
         identity.leaders().heard(group, term, raftAddress.isEmpty() ? null : raftAddress);
-        if (!raftAddress.isEmpty() && led.add(group) && led.size() == identity.map().groups().size()) {
+        if (!raftAddress.isEmpty() && identity.map().group(group) != null && led.add(group)
+                && led.size() == identity.map().groups().size()) {
             background.execute(this::keepMap);
         }
     }
@@ -454,48 +443,14 @@ final class Node implements AutoCloseable {
             stopMillis = TimeUnit.SECONDS.toMillis(Long.parseLong(value));
             return null;
         });
+        settings.onChange("replace-dead-after-seconds", value -> {
+            replaceAfterSeconds = Long.parseLong(value);
+            return null;
+        });
         settings.onChange("spread-leaders-after-millis", value -> {
             spreadAfterMillis = Long.parseLong(value);
             return null;
         });
-        settings.onChange("busy-reply-threshold", value -> {
-            busyReplyMillis = Long.parseLong(value);
-            return null;
-        });
-        settings.onChange("appendfsync", value -> {
-            syncEachBatch = value.equals("always");
-            return null;
-        });
-        settings.onChange("snapshot-log-bytes", value -> {
-            snapshotLogBytes = Long.parseLong(value);
-            return null;
-        });
-        settings.onChange("maxmemory", value -> {
-            maxMemoryBytes = Long.parseLong(value);
-            groups.forEach(HostedGroup::evictionChanged);
-            return null;
-        });
-        for (String name : EvictionSettings.DIRECTIVES) {
-            settings.onChange(name, value -> {
-                eviction = eviction.with(name, value);
-                groups.forEach(HostedGroup::evictionChanged);
-                return null;
-            });
-        }
-        for (String name : EncodingLimits.DIRECTIVES) {
-            settings.onChange(name, value -> {
-                encodingLimits = encodingLimits.with(name, Math.max(LIST_SIZE_LEAST, Kind.toInt(value)));
-                groups.forEach(HostedGroup::shareSettings);
-                return null;
-            });
-        }
-        for (String name : ScriptLimits.DIRECTIVES) {
-            settings.onChange(name, value -> {
-                scriptLimits = scriptLimits.with(name, Long.parseLong(value));
-                groups.forEach(HostedGroup::shareSettings);
-                return null;
-            });
-        }
     }
 
     /** A replica here cannot go on: the process ends at once, and its supervisor starts it anew. */
@@ -506,75 +461,18 @@ final class Node implements AutoCloseable {
 
     @Override
     public void close() {
+        backups.close();
         listeners.close();
         channelLinks.close();
         routes.close();
+        moves.close();
         administration.close();
         latencyEvents.close();
-        groups.forEach(HostedGroup::close);
-        raft.close();
+        replicas.close();
         if (http != null) {
             http.close();
         }
         background.shutdown();
         var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
-    }
-
-    /** What the slot groups ask of this node. */
-    private final class Environment implements GroupEnvironment {
-        @Override
-        public KeyEventSink keyEvents() {
-            return notifications;
-        }
-
-        @Override
-        public LongSupplier wallMillis() {
-            return System::currentTimeMillis;
-        }
-
-        @Override
-        public String clusterAddress(@Nullable String raftAddress) {
-            ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
-            return node == null ? "" : node.clusterAddress();
-        }
-
-        @Override
-        public long overMemoryBytes() {
-            long max = maxMemoryBytes;
-            if (max == 0) {
-                return 0;
-            }
-            // Without keys, too: maxmemory 1 refuses every write.
-            long needed = EMPTY_BYTES;
-            for (HostedGroup group : groups) {
-                needed += group.neededBytes();
-            }
-            return needed - max;
-        }
-
-        @Override
-        public EvictionSettings eviction() {
-            return eviction;
-        }
-
-        @Override
-        public EncodingLimits encodingLimits() {
-            return encodingLimits;
-        }
-
-        @Override
-        public ScriptLimits scriptLimits() {
-            return scriptLimits;
-        }
-
-        @Override
-        public long busyReplyMillis() {
-            return busyReplyMillis;
-        }
-
-        @Override
-        public MessageSink messages() {
-            return notifications;
-        }
     }
 }

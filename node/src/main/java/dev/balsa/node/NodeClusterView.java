@@ -8,15 +8,16 @@ import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.upstream.AtNodes;
 import dev.balsa.proxy.upstream.LeaderSource;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.proxy.upstream.Upstreams;
 import io.netty.channel.EventLoop;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,22 +27,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeClusterView implements ClusterView, LeaderSource {
     private final String nodeId;
-    private final SlotMap slots;
     private final LeaderTable leaders;
     private final IntFunction<@Nullable Backend> local;
     private final Upstreams upstreams;
-    private final Map<Integer, Backend> remote = new HashMap<>();
+    private final AtNodes atNodes;
+    private final GroupsElsewhere elsewhere;
+    private final Map<Integer, Backend> remote = new ConcurrentHashMap<>();
 
-    /** @param local the replica of a group in this process */
-    NodeClusterView(NodeView.Identity identity, IntFunction<@Nullable Backend> local, UpstreamSettings settings) {
+    /**
+     * @param local the replica of a group in this process
+     * @param loop any, for what this process asks by itself
+     */
+    NodeClusterView(NodeView.Identity identity, IntFunction<@Nullable Backend> local, UpstreamSettings links,
+            Settings settings, EventLoop loop) {
         this.nodeId = identity.nodeId();
-        this.slots = new SlotMap(identity.map());
         this.leaders = identity.leaders();
         this.local = local;
-        this.upstreams = new Upstreams(settings, this);
-        for (ClusterMap.Group group : identity.map().groups()) {
-            remote.put(group.id(), upstreams.group(group.id()));
-        }
+        this.upstreams = new Upstreams(links, this);
+        upstreams.follow(settings);
+        this.atNodes = new AtNodes(upstreams);
+        this.elsewhere = new GroupsElsewhere(identity, (address, question) -> ask(loop, address, question), loop);
     }
 
     @Override
@@ -51,13 +56,26 @@ final class NodeClusterView implements ClusterView, LeaderSource {
 
     @Override
     public SlotMap slots() {
-        return slots;
+        return leaders.owners().actual();
+    }
+
+    @Override
+    public boolean passesOn(int slot) {
+        SlotMap told = leaders.owners().told();
+        SlotMap actual = leaders.owners().actual();
+        return told != actual && told.groupOf(slot) != actual.groupOf(slot) && leadsHere(told.groupOf(slot));
     }
 
     @Override
     public @Nullable Backend backend(int group) {
         Backend here = local.apply(group);
-        return here != null && (leaders.map().nodes().size() == 1 || leadsHere(group)) ? here : remote.get(group);
+        boolean leads = leaders.map().nodes().size() == 1 || leadsHere(group) && !upstreams.holds(group);
+        if (here != null && leads) {
+            return here;
+        }
+        Backend known = remote.get(group);
+        return known != null || leaders.map().group(group) == null ? known
+                : remote.computeIfAbsent(group, upstreams::group);
     }
 
     @Override
@@ -77,12 +95,20 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         return leader == null ? "" : leader.clusterAddress();
     }
 
-    /** Nothing to learn: the groups' own replicas here hear of a new leader first. */
-    @Override
-    public void moved(int group, String address) {}
+    /** Who leads the groups that have no replica here. Replicas hear of a new leader first. */
+    GroupsElsewhere elsewhere() {
+        return elsewhere;
+    }
 
     @Override
-    public void suspect(int group, String address) {}
+    public void moved(int group, String address) {
+        elsewhere.wanted(group, "");
+    }
+
+    @Override
+    public void suspect(int group, String address) {
+        elsewhere.wanted(group, address);
+    }
 
     /** Asks another node, see {@link Upstreams#ask}. */
     CompletableFuture<byte[]> ask(EventLoop loop, String address, Args question) {
@@ -91,7 +117,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
 
     /** Answers BALSA AT. */
     void at(Request request, Args args, CommandIndex commands) {
-        AtNodes.answer(request, args, upstreams, map(), commands);
+        atNodes.answer(request, args, map(), commands);
     }
 
     /** Cluster addresses of the other nodes. */

@@ -3,6 +3,7 @@ package dev.balsa.node;
 import dev.balsa.node.config.NodeConfig;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Runs a node as a process. */
 public final class NodeMain {
@@ -17,26 +18,42 @@ public final class NodeMain {
      * @return the process's exit status
      */
     public static int run(NodeConfig config) throws Exception {
-        return run(config, () -> {});
+        return run(config, () -> {}, _ -> {});
     }
 
     /**
      * As {@link #run(NodeConfig)}.
      *
      * @param serving called when the ports are open
+     * @param joins hears, when it ends for that, where the cluster is that it is to join without its data
      */
-    public static int run(NodeConfig config, Runnable serving) throws Exception {
+    public static int run(NodeConfig config, Runnable serving, Consumer<String> joins) throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
-        try (Node node = new Node(config)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAndWait(node, closed), "balsa-stop"));
+        Node node = new Node(config);
+        Thread stop = new Thread(() -> stopAndWait(node, closed), "balsa-stop");
+        try (node) {
+            Runtime.getRuntime().addShutdownHook(stop);
             serving.run();
             int status = node.awaitStop();
+            if (!node.joins().isEmpty() && status == 0) {
+                joins.accept(node.joins());
+            }
             if (status != 0) {
                 haltUnlessClosed(closed, status);
             }
             return status;
         } finally {
             closed.countDown();
+            forget(stop);
+        }
+    }
+
+    /** Else it keeps what the node has had in memory for as long as the process lives. */
+    private static void forget(Thread hook) {
+        try {
+            boolean _ = Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException ending) {
+            // It runs by now, or is about to.
         }
     }
 

@@ -8,7 +8,6 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -117,7 +116,9 @@ final class NodeMembers {
     /** Takes the next step, if there is one. Called about once a second. */
     void look() {
         ClusterMap map = identity.map();
-        boolean led = groups.stream().allMatch(group -> group.raft().leadership().leader() != null);
+        // One that this node is to leave may have done so, and tells it nothing any more.
+        boolean led = groups.stream().allMatch(group -> group.raft().leadership().leader() != null
+                || map.node(identity.nodeId()) != null && !wished(map, group).containsValue(identity.nodeId()));
         alone = led ? 0 : alone + 1;
         if (!step.isDone()) {
             return;
@@ -133,6 +134,8 @@ final class NodeMembers {
     }
 
     private void followMap(ClusterMap map) {
+        // Those that have been opened since do not know it yet.
+        wish(map);
         for (HostedGroup group : groups) {
             if (group.raft().leadership().isLeader() && !group.raft().hasWishedMembers()) {
                 // The replica of the first group here may be behind, and the map an old one.
@@ -209,7 +212,8 @@ final class NodeMembers {
         boolean needed = false;
         for (HostedGroup group : groups) {
             needed |= group.raft().peers().contains(self.raftAddress()) && alone < LOOKS_ALONE;
-            String next = group.raft().leadership().isLeader() ? successor(map, group) : null;
+            Map<String, String> wished = wished(map, group);
+            String next = group.raft().leadership().isLeader() ? group.successor(wished::containsKey) : null;
             if (next != null) {
                 step = group.handOver(next);
             }
@@ -218,17 +222,5 @@ final class NodeMembers {
             LOG.info("this node has left its cluster and stops; what is in {} is not needed any more", directory);
             others.left.run();
         }
-    }
-
-    private static @Nullable String successor(ClusterMap map, HostedGroup group) {
-        Map<String, String> wished = wished(map, group);
-        GroupStatus.Follower best = null;
-        for (GroupStatus.Follower follower : group.raft().status().followers()) {
-            if (follower.alive() && wished.containsKey(follower.peer())
-                    && (best == null || follower.matchIndex() > best.matchIndex())) {
-                best = follower;
-            }
-        }
-        return best == null ? null : best.peer();
     }
 }

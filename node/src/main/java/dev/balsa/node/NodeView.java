@@ -1,8 +1,13 @@
 package dev.balsa.node;
 
+import dev.balsa.node.backup.BackupDuty;
+import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.observe.GroupState;
 import dev.balsa.node.observe.NodeState;
 import dev.balsa.node.replication.DumpFile;
@@ -30,6 +35,7 @@ final class NodeView implements NodeState {
     private final Consumer<Boolean> shutdown;
     private final long startMillis = System.currentTimeMillis();
     private volatile Supplier<List<String>> followers = List::of;
+    private volatile @Nullable BackupDuty backups;
 
     /** @param shutdown ends the process; true: without handing over leadership first */
     NodeView(Identity identity, NodeConfig config, List<HostedGroup> groups, DumpFile dump, Supplier<Front> front,
@@ -41,6 +47,23 @@ final class NodeView implements NodeState {
         this.dump = dump;
         this.front = front;
         this.shutdown = shutdown;
+    }
+
+    /** Who keeps backups. */
+    void backups(BackupDuty duty) {
+        backups = duty;
+    }
+
+    @Override
+    public Keeper.Figures backups() {
+        BackupDuty duty = backups;
+        return duty == null ? Keeper.Figures.NONE : duty.figures();
+    }
+
+    @Override
+    public boolean backUp() {
+        BackupDuty duty = backups;
+        return duty != null && duty.copyNow();
     }
 
     /** Who knows the servers of Redis that follow this node. */
@@ -68,6 +91,24 @@ final class NodeView implements NodeState {
     @Override
     public ClusterMap map() {
         return leaders.map();
+    }
+
+    @Override
+    public int groupsWished() {
+        return groups.getFirst().cluster().groups().wished();
+    }
+
+    @Override
+    public List<String> members(int group) {
+        return hosted(group).raft().peers().stream().map(address -> {
+            ClusterMap.Node node = leaders.nodeAt(address);
+            return node == null ? address : node.id();
+        }).toList();
+    }
+
+    @Override
+    public Wishes wishes() {
+        return groups.getFirst().cluster().groups().wishes();
     }
 
     @Override
@@ -118,13 +159,14 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<Void> save() {
-        return dump.save();
+        String missing = Placement.missing(map(), nodeId);
+        return missing.isEmpty() ? dump.save() : CompletableFuture.failedFuture(new IllegalStateException(missing));
     }
 
     @Override
     public CompletableFuture<Void> saveLast() {
         if (map().nodes().size() > 1) {
-            return dump.save();
+            return save();
         }
         return CompletableFuture.allOf(groups.stream().map(HostedGroup::pauseWrites).toArray(CompletableFuture[]::new))
                 .thenCompose(_ -> dump.save())
@@ -155,7 +197,9 @@ final class NodeView implements NodeState {
         List<CompletableFuture<Boolean>> transfers = new ArrayList<>();
         for (HostedGroup group : groups) {
             if (group.raft().leadership().isLeader()) {
-                String peer = successor(group, toNodeId);
+                String peer =
+                        group.successor(address -> toNodeId == null ? mayLead(address) : isAt(address, toNodeId));
+                peer = peer != null || toNodeId != null ? peer : group.successor(_ -> true);
                 transfers.add(peer == null
                         ? CompletableFuture.completedFuture(false)
                         : group.handOver(peer));
@@ -165,22 +209,14 @@ final class NodeView implements NodeState {
                 .handle((done, failure) -> failure == null && transfers.stream().allMatch(CompletableFuture::join));
     }
 
-    /** Raft address of the member to hand over to: the one named, or the one that has most of the log. */
-    private @Nullable String successor(HostedGroup group, @Nullable String toNodeId) {
-        String best = null;
-        long bestIndex = -1;
-        for (var follower : group.raft().status().followers()) {
-            ClusterMap.Node node = leaders.nodeAt(follower.peer());
-            if (toNodeId != null) {
-                if (node != null && node.id().equals(toNodeId)) {
-                    return follower.peer();
-                }
-            } else if (follower.alive() && follower.matchIndex() > bestIndex) {
-                best = follower.peer();
-                bestIndex = follower.matchIndex();
-            }
-        }
-        return best;
+    private boolean mayLead(String raftAddress) {
+        ClusterMap.Node node = leaders.nodeAt(raftAddress);
+        return node == null || !wishes().drained().contains(node.id());
+    }
+
+    private boolean isAt(String raftAddress, String id) {
+        ClusterMap.Node node = leaders.nodeAt(raftAddress);
+        return node != null && node.id().equals(id);
     }
 
     @Override
@@ -191,6 +227,18 @@ final class NodeView implements NodeState {
     @Override
     public CompletableFuture<Digest> digest(int group) {
         return hosted(group).digest().thenApply(digest -> new Digest(digest.index(), digest.hex()));
+    }
+
+    @Override
+    public CompletableFuture<KeyCounts> keyCounts() {
+        List<CompletableFuture<@Nullable KeyCounts>> parts = groups.stream().map(HostedGroup::keyCounts).toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(_ -> KeyCounts.sum(
+                parts.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList()));
+    }
+
+    @Override
+    public KeyCounts lastKeyCounts() {
+        return KeyCounts.sum(groups.stream().map(HostedGroup::lastKeyCounts).filter(Objects::nonNull).toList());
     }
 
     @Override
@@ -205,7 +253,8 @@ final class NodeView implements NodeState {
 
     private CompletableFuture<HostedGroup> ledWith(int slot) {
         ClusterMap.Group group = leaders.groupOf(slot);
-        if (group == null || !hosted(group.id()).raft().leadership().isLeader()) {
+        boolean here = group != null && groups.stream().anyMatch(each -> each.spec().id() == group.id());
+        if (group == null || !here || !hosted(group.id()).raft().leadership().isLeader()) {
             return CompletableFuture.failedFuture(new IllegalStateException("slot " + slot + " is not led by this node"));
         }
         return CompletableFuture.completedFuture(hosted(group.id()));

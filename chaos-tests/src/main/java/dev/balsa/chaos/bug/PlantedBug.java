@@ -31,13 +31,16 @@ import org.jspecify.annotations.Nullable;
  *   stale-reads    ReadRounds: asks nobody whether this replica still leads, or how far the log is
  *   lost-ack       Pending: an unknown outcome is answered like a success
  *   double-apply   BatchRefusal, NodeLink: an unknown outcome is taken for "not executed", so the front sends it again
+ *   forgets-void   Loans: a command runs although its keys were given back
+ *   passes-loans   HeldBack, CommandSlots: nobody waits for keys that are lent
  * </pre>
  */
 public final class PlantedBug {
     /** Not a changed instruction but a setting: nodes answer before the disk has what they say. */
     public static final String NO_FSYNC = "no-fsync";
 
-    private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", NO_FSYNC);
+    private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
+            "passes-loans", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
     private static final ClassDesc RAFT_GROUP = ClassDesc.of("dev.balsa.raft.RaftGroup");
@@ -97,8 +100,27 @@ public final class PlantedBug {
             case "double-apply dev/balsa/node/replication/BatchRefusal",
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
+            case "forgets-void dev/balsa/node/engine/shared/Loans" -> always("maySettle", 1);
+            case "passes-loans dev/balsa/node/held/HeldBack" -> always("mustWait", 0);
+            case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lent", -1);
             default -> null;
         };
+    }
+
+    /** A method that always answers the same. */
+    private static ClassTransform always(String name, int answer) {
+        return ClassTransform.transformingMethodBodies(method -> method.methodName().equalsString(name),
+                new CodeTransform() {
+                    @Override
+                    public void atStart(CodeBuilder code) {
+                        code.loadConstant(answer).ireturn();
+                    }
+
+                    @Override
+                    public void accept(CodeBuilder code, CodeElement element) {
+                        code.with(element);
+                    }
+                });
     }
 
     private static void readAtOnce(CodeBuilder code, CodeElement element) {

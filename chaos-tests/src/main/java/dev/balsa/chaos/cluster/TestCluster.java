@@ -107,8 +107,12 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Prepares (does not start) a proxy that knows all nodes, on this machine's own network. */
-    public ProxyProcess addProxy() throws IOException {
+    /**
+     * Prepares (does not start) a proxy that knows all nodes, on this machine's own network.
+     *
+     * @param directives further lines of its configuration
+     */
+    public ProxyProcess addProxy(String... directives) throws IOException {
         NodeProcess.Ports first = nodes.getFirst().ports();
         String host = first.host().equals(Namespaces.address(1)) ? Namespaces.hostAddress() : first.host();
         int port = freePorts(host, 1)[0];
@@ -116,8 +120,10 @@ public final class TestCluster implements AutoCloseable {
             port = freePorts(host, 1)[0];
         }
         Path config = directory.resolve("proxy.conf");
-        Files.write(config, List.of("bind " + host, "port " + port, "seeds " + String.join(" ", nodes.stream()
+        List<String> lines = new ArrayList<>(List.of(directives));
+        lines.addAll(List.of("bind " + host, "port " + port, "seeds " + String.join(" ", nodes.stream()
                 .map(node -> node.ports().clusterAddress()).toList())));
+        Files.write(config, lines);
         ProxyProcess proxy = new ProxyProcess(new InetSocketAddress(host, port), new ChildProcess(
                 List.of("proxy", config.toString()), directory.resolve("proxy.log"), List.of()));
         proxies.add(proxy);

@@ -108,7 +108,8 @@ public final class ChaosCommand implements Callable<Integer> {
     private @Nullable Path out;
 
     @Option(names = "--bug", defaultValue = "", paramLabel = "NAME",
-            description = "Plants a bug in the nodes: stale-reads, lost-ack, double-apply, no-fsync.")
+            description = "Plants a bug in the nodes: stale-reads, lost-ack, double-apply, forgets-void, "
+                    + "passes-loans, no-fsync.")
     @SuppressWarnings("NullAway.Init")
     private String bug;
 

@@ -17,6 +17,7 @@ import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.nemesis.Arena;
 import dev.balsa.chaos.nemesis.Fault;
 import dev.balsa.chaos.workload.Workloads;
+import dev.balsa.proxy.config.ConnectionDirectives;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,9 @@ public final class Runner {
     private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks)
             throws IOException, InterruptedException {
         try {
-            ProxyProcess proxy = cluster.addProxy();
+            List<String> shared = ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ').toList();
+            ProxyProcess proxy = cluster.addProxy(plan.directives().stream()
+                    .filter(line -> shared.stream().anyMatch(line::startsWith)).toArray(String[]::new));
             if (plan.workloads().contains("large")) {
                 cluster.nodes().forEach(node -> node.jvmOptions(HEAP_OF_LARGE_VALUES));
                 proxy.jvmOptions(HEAP_OF_LARGE_VALUES);

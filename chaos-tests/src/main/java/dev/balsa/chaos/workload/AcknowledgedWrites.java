@@ -18,6 +18,7 @@ import java.util.function.IntFunction;
  */
 public final class AcknowledgedWrites implements AutoCloseable {
     private static final long RECONNECT_NANOS = 20_000_000;
+    private static final int READ_AT_ONCE = 500;
 
     private final int clients;
     private final IntFunction<NodeProcess.Ports> target;
@@ -134,11 +135,9 @@ public final class AcknowledgedWrites implements AutoCloseable {
         List<String> wrong = new ArrayList<>();
         try (RespSocket socket = node.connect(10_000)) {
             for (int c = 0; c < clients; c++) {
-                for (long n : acknowledgedSets.get(c)) {
-                    String value = socket.call("GET", "set:" + c + ":" + n);
-                    if (!value.equals("$" + n)) {
-                        wrong.add("SET set:" + c + ":" + n + " was acknowledged, GET says " + value);
-                    }
+                List<Long> all = acknowledgedSets.get(c);
+                for (int from = 0; from < all.size(); from += READ_AT_ONCE) {
+                    verify(c, all.subList(from, Math.min(all.size(), from + READ_AT_ONCE)), socket, wrong);
                 }
                 String reply = socket.call("GET", "count:" + c);
                 long count = reply.equals("$-1") ? 0 : Long.parseLong(reply.substring(1));
@@ -151,5 +150,16 @@ public final class AcknowledgedWrites implements AutoCloseable {
             }
         }
         return wrong;
+    }
+
+    private static void verify(int client, List<Long> acknowledged, RespSocket socket, List<String> wrong)
+            throws IOException {
+        List<String> keys = acknowledged.stream().map(n -> "set:" + client + ":" + n).toList();
+        List<String> values = socket.calls(keys.stream().map(key -> List.of("GET", key)).toList());
+        for (int i = 0; i < keys.size(); i++) {
+            if (!values.get(i).equals("$" + acknowledged.get(i))) {
+                wrong.add("SET " + keys.get(i) + " was acknowledged, GET says " + values.get(i));
+            }
+        }
     }
 }

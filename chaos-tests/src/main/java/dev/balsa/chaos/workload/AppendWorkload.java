@@ -15,8 +15,14 @@ final class AppendWorkload implements Workload {
     private static final int KEYS = 4;
     private static final int TRANSACTIONS_A_KEY = 60;
 
+    private final String keys;
     private long value;
     private long count;
+
+    /** @param keys how their names begin; a hash tag keeps them in one group */
+    AppendWorkload(String keys) {
+        this.keys = keys;
+    }
 
     @Override
     public Operation next(Random random, int number) {
@@ -31,10 +37,10 @@ final class AppendWorkload implements Workload {
         return new Operation("txn", Value.vector(steps), client -> run(client, steps));
     }
 
-    private static Value run(Client client, List<Value> steps) throws IOException, Refused {
+    private Value run(Client client, List<Value> steps) throws IOException, Refused {
         client.read("MULTI");
         for (Value step : steps) {
-            String key = "{append}:" + step.asList().get(1).asLong();
+            String key = keys + step.asList().get(1).asLong();
             if (appends(step)) {
                 client.read("RPUSH", key, Long.toString(step.asList().get(2).asLong()));
             } else {

@@ -16,6 +16,13 @@ final class BankWorkload implements Workload {
     private static final int ACCOUNTS = 6;
     private static final long BALANCE = 100;
 
+    private final String accounts;
+
+    /** @param accounts how their keys begin; a hash tag keeps them in one group */
+    BankWorkload(String accounts) {
+        this.accounts = accounts;
+    }
+
     @Override
     public List<Operation> first() {
         return List.of(new Operation("open", Value.nil(), client -> {
@@ -29,14 +36,14 @@ final class BankWorkload implements Workload {
         }));
     }
 
-    private static String account(long number) {
-        return "{bank}:" + number;
+    private String account(long number) {
+        return accounts + number;
     }
 
     @Override
     public Operation next(Random random, int number) {
         if (random.nextInt(3) == 0) {
-            return new Operation("read", Value.nil(), BankWorkload::accounts);
+            return new Operation("read", Value.nil(), this::accounts);
         }
         long from = random.nextInt(ACCOUNTS);
         long to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
@@ -52,7 +59,7 @@ final class BankWorkload implements Workload {
         });
     }
 
-    private static Value accounts(Client client) throws IOException, Refused {
+    private Value accounts(Client client) throws IOException, Refused {
         client.read("MULTI");
         for (int i = 0; i < ACCOUNTS; i++) {
             client.read("GET", account(i));
@@ -83,7 +90,7 @@ final class BankWorkload implements Workload {
 
     @Override
     public List<Operation> last() {
-        return List.of(new Operation("read", Value.nil(), BankWorkload::accounts));
+        return List.of(new Operation("read", Value.nil(), this::accounts));
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.Set;
  * itself. Few keys for all types: most commands meet a value, and often one of another type. They change no other
  * workload's keys and ask nothing of an administrator. A function of the given chance.
  */
-final class RandomCommands {
+public final class RandomCommands {
     /** Where the keys of a script and a transaction lie. */
     static final String TAG = "{any}";
 
@@ -37,11 +37,18 @@ final class RandomCommands {
             "SET K M IFEQ M GET");
 
     private final Random random;
+    private final Set<String> without;
     private final OddWords odd;
     private final List<CommandSpec> specs = new ArrayList<>();
 
     RandomCommands(Random random) {
+        this(random, Set.of());
+    }
+
+    /** @param without names of commands that are not to be among them, in capitals */
+    public RandomCommands(Random random, Set<String> without) {
         this.random = random;
+        this.without = without;
         this.odd = new OddWords(random);
         for (Command command : Commands.TABLE.all()) {
             CommandSpec spec = command.spec();
@@ -55,7 +62,15 @@ final class RandomCommands {
     }
 
     /** The next one, its name first; a subcommand is a word of its own. */
-    List<String> next() {
+    public List<String> next() {
+        List<String> words = any();
+        while (without.contains(words.getFirst())) {
+            words = any();
+        }
+        return words;
+    }
+
+    private List<String> any() {
         if (random.nextInt(specs.size() + OTHERS.size()) < OTHERS.size()) {
             return other(OTHERS.get(random.nextInt(OTHERS.size())));
         }

@@ -3,14 +3,15 @@ package dev.balsa.chaos.workload;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** All workloads by name. Stateless. */
 public final class Workloads {
     private static final List<Row> ROWS = List.of(
             new Row("register", "linearizable per key, reads of followers too", _ -> new RegisterWorkload()),
             new Row("counter", "each INCRBY counts once, linearizable per key", _ -> new CounterWorkload()),
-            new Row("append", "strictly serializable transactions", _ -> new AppendWorkload()),
-            new Row("bank", "the total never changes", _ -> new BankWorkload()),
+            new Row("append", "strictly serializable transactions", _ -> new AppendWorkload("{append}:")),
+            new Row("bank", "the total never changes", _ -> new BankWorkload("{bank}:")),
             new Row("set", "what was added stays, and every read sees it", _ -> new SetWorkload()),
             new Row("queue", "each element comes out once, in order, none is lost", _ -> new QueueWorkload()),
             new Row("stream", "each entry is delivered as new once, none is lost, ids grow",
@@ -28,6 +29,12 @@ public final class Workloads {
                     _ -> new ScriptsWorkload()),
             new Row("large", "large values are whole, and linearizable per key",
                     limits -> new LargeWorkload(limits.mebibytesMax())));
+
+    /** Only where commands span groups, which a cluster has to be told. */
+    private static final List<Row> SPANNING = List.of(
+            new Row("append-groups", "strictly serializable transactions over several groups",
+                    _ -> new AppendWorkload("append:")),
+            new Row("bank-groups", "the total over several groups never changes", _ -> new BankWorkload("bank:")));
 
     private Workloads() {}
 
@@ -52,13 +59,14 @@ public final class Workloads {
      */
     public record Limits(long slackMillis, int mebibytesMax) {}
 
+    /** Those of any cluster. */
     public static List<String> names() {
         return ROWS.stream().map(Row::name).toList();
     }
 
     /** @throws IllegalArgumentException if there is none of that name */
     public static Row named(String name) {
-        return ROWS.stream()
+        return Stream.concat(ROWS.stream(), SPANNING.stream())
                 .filter(row -> row.name().equals(name.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(

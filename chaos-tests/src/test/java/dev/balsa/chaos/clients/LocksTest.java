@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
@@ -148,63 +148,90 @@ class LocksTest {
         return (System.nanoTime() - nanos) / 1_000_000;
     }
 
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void never_more_are_in_than_may_be(Kind kind) throws Exception {
-        String front = kind.ordinal() % 2 == 0 ? "node" : "proxy";
+    /** Threads of several clients that go in and out of one kind of guard. */
+    private static final class Crowd {
+        private final Kind kind;
+        private final AtomicInteger entered = new AtomicInteger();
+        private final Queue<Stay> stays = new ConcurrentLinkedQueue<>();
+        private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+        private int beforeTheKill;
+
+        Crowd(Kind kind) {
+            this.kind = kind;
+        }
+
+        String front() {
+            return kind.ordinal() % 2 == 0 ? "node" : "proxy";
+        }
+
+        /** One thread's life. */
+        void comeAndGo(Guard guard, int number, AtomicBoolean running) {
+            while (running.get()) {
+                long asked = System.nanoTime();
+                try {
+                    if (!guard.enter()) {
+                        continue;
+                    }
+                } catch (RedisException | InterruptedException e) {
+                    failures.add("enter: " + e);
+                    continue;
+                }
+                long from = System.nanoTime();
+                entered.incrementAndGet();
+                Thread.onSpinWait();
+                stays.add(new Stay(kind.takes(number), from, Math.min(System.nanoTime(), kind.untilNanos(asked))));
+                try {
+                    guard.leave();
+                } catch (RedisException | IllegalMonitorStateException e) {
+                    failures.add("leave: " + e);
+                }
+            }
+        }
+
+        void judge() {
+            System.out.println(kind + " through " + front() + ": " + beforeTheKill + " times entered before the kill, "
+                    + (entered.get() - beforeTheKill) + " times after; " + failures);
+            assertThat(most(stays)).as(kind + ", of " + ROOM).isBetween(1, ROOM);
+        }
+    }
+
+    @Test
+    void never_more_are_in_than_may_be() throws Exception {
         AtomicBoolean running = new AtomicBoolean(true);
-        AtomicInteger entered = new AtomicInteger();
-        Queue<Stay> stays = new ConcurrentLinkedQueue<>();
-        Queue<String> failures = new ConcurrentLinkedQueue<>();
+        List<Crowd> crowds = Stream.of(Kind.values()).map(Crowd::new).toList();
         List<RedissonClient> clients = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         long begun = System.nanoTime();
-        for (int i = 0; i < CLIENTS * THREADS; i++) {
-            if (i % THREADS == 0) {
-                clients.add(client(CLUSTER.addresses(front).getFirst()));
-            }
-            int number = i % THREADS;
-            Guard guard = kind.guard(clients.getLast(), number);
-            threads.add(Thread.ofPlatform().start(() -> {
-                while (running.get()) {
-                    long asked = System.nanoTime();
-                    try {
-                        if (!guard.enter()) {
-                            continue;
-                        }
-                    } catch (RedisException | InterruptedException e) {
-                        failures.add("enter: " + e);
-                        continue;
-                    }
-                    long from = System.nanoTime();
-                    entered.incrementAndGet();
-                    Thread.onSpinWait();
-                    stays.add(new Stay(kind.takes(number), from, Math.min(System.nanoTime(), kind.untilNanos(asked))));
-                    try {
-                        guard.leave();
-                    } catch (RedisException | IllegalMonitorStateException e) {
-                        failures.add("leave: " + e);
+        try {
+            for (int i = 0; i < 2 * CLIENTS; i++) {
+                String front = i % 2 == 0 ? "node" : "proxy";
+                RedissonClient client = client(CLUSTER.addresses(front).getFirst());
+                clients.add(client);
+                for (Crowd crowd : crowds) {
+                    for (int number = 0; number < THREADS && crowd.front().equals(front); number++) {
+                        int own = number;
+                        Guard guard = crowd.kind.guard(client, own);
+                        threads.add(Thread.ofPlatform().start(() -> crowd.comeAndGo(guard, own, running)));
                     }
                 }
-            }));
-        }
-        try {
+            }
             // However slow the machine is.
-            await().atMost(PATIENCE).until(() -> millisSince(begun) > RUN_MILLIS / 4 && entered.get() > 0);
-            int before = entered.get();
+            await().atMost(PATIENCE).until(() -> millisSince(begun) > RUN_MILLIS / 4
+                    && crowds.stream().allMatch(crowd -> crowd.entered.get() > 0));
+            crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());
             CLUSTER.killLeader();
             await().atMost(PATIENCE).until(() -> millisSince(begun) > RUN_MILLIS);
-            if (kind != Kind.SEMAPHORE) {
-                await().atMost(PATIENCE).untilAsserted(
-                        () -> assertThat(entered.get() - before).as(CLUSTER::logs).isGreaterThan(before / 4));
-            }
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(crowds).as(CLUSTER::logs).allSatisfy(crowd -> {
+                if (crowd.kind != Kind.SEMAPHORE) {
+                    assertThat(crowd.entered.get() - crowd.beforeTheKill).as(crowd.kind.name())
+                            .isGreaterThan(crowd.beforeTheKill / 4);
+                }
+            }));
             running.set(false);
             for (Thread thread : threads) {
                 thread.join();
             }
-            System.out.println(kind + " through " + front + ": " + before + " times entered before the kill, "
-                    + (entered.get() - before) + " times after; " + failures);
-            assertThat(most(stays)).as(kind + ", of " + ROOM).isBetween(1, ROOM);
+            crowds.forEach(Crowd::judge);
         } finally {
             running.set(false);
             clients.forEach(RedissonClient::shutdown);
@@ -214,7 +241,7 @@ class LocksTest {
     private static RedissonClient client(String address) {
         Config config = new Config();
         config.setFairLockWaitTimeout(2 * WAIT_MILLIS);
-        config.useSingleServer().setAddress("redis://" + address).setConnectionMinimumIdleSize(1).setConnectionPoolSize(8)
+        config.useSingleServer().setAddress("redis://" + address).setConnectionMinimumIdleSize(1).setConnectionPoolSize(16)
                 .setSubscriptionConnectionMinimumIdleSize(1).setTimeout(TIMEOUT_MILLIS);
         return Redisson.create(config);
     }

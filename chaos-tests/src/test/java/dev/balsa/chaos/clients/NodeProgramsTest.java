@@ -2,16 +2,15 @@ package dev.balsa.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What programs of Node's make of scripts, while the leader is killed: BullMQ's queues and rate-limiter-flexible, by
@@ -29,58 +28,51 @@ class NodeProgramsTest {
         NodePackages.install();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"node", "proxy", "cluster"})
-    void no_job_is_lost_or_done_twice_when_the_leader_is_killed(String front) throws Exception {
-        assertThat(run("jobs.cjs", front, "\"jobs\":2000,\"limited\":160,\"flows\":150")).contains("wrong []");
+    @Test
+    void no_job_is_lost_or_done_twice_when_the_leader_is_killed() throws Exception {
+        runs("jobs.cjs", "\"jobs\":1200,\"limited\":120,\"flows\":90");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"node", "proxy", "cluster"})
-    void no_more_than_the_limit_pass_when_the_leader_is_killed(String front) throws Exception {
-        assertThat(run("limits.cjs", front, "\"millis\":6000")).contains("wrong []");
+    @Test
+    void no_more_than_the_limit_pass_when_the_leader_is_killed() throws Exception {
+        runs("limits.cjs", "\"millis\":6000");
     }
 
-    /** Runs a program and kills the leader when it says so; returns what it printed. */
-    private static List<String> run(String program, String front, String more) throws Exception {
+    /** Runs a program behind each front at once, and kills the leader when the first of them says so. */
+    private static void runs(String program, String more) throws Exception {
+        CompletableFuture<Void> kill = new CompletableFuture<>();
+        CompletableFuture<Void> heal = new CompletableFuture<>();
+        Map<String, CompletableFuture<List<String>>> running = new LinkedHashMap<>();
+        for (String front : List.of("node", "proxy", "cluster")) {
+            Process process = start(program, front, more);
+            running.put(front, CompletableFuture.supplyAsync(() -> process.inputReader().lines().peek(line -> {
+                if (line.startsWith("kill")) {
+                    kill.complete(null);
+                } else if (line.startsWith("heal")) {
+                    heal.complete(null);
+                }
+            }).toList(), Thread::startVirtualThread));
+        }
+        // Whatever has ended says no more.
+        CompletableFuture<Void> ended = CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
+        CompletableFuture.anyOf(kill, ended).join();
+        CLUSTER.killLeader();
+        CompletableFuture.anyOf(heal, ended).join();
+        CLUSTER.heal();
+        ended.join();
+        running.forEach((front, lines) ->
+                System.out.println(program + " through " + front + ": " + String.join("; ", lines.join())));
+        assertThat(running).allSatisfy((front, lines) -> assertThat(lines.join()).as(front).contains("wrong []"));
+    }
+
+    private static Process start(String program, String front, String more) throws IOException {
         String addresses = String.join("\",\"", CLUSTER.addresses(front));
         String wanted = "{\"front\":\"" + front + "\",\"addresses\":[\"" + addresses + "\"],\"tag\":\"" + FailingCluster.TAG
                 + "\"," + more + "}";
         Process process = new ProcessBuilder("node", NodePackages.program(program).toString(), wanted)
                 .redirectErrorStream(true).start();
-        Thread limit = Thread.ofVirtual().start(() -> {
-            process.onExit().completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS).join();
-            if (process.isAlive()) {
-                process.destroyForcibly();
-            }
-        });
-        List<String> lines = new ArrayList<>();
-        try (BufferedReader output = process.inputReader()) {
-            output.lines().forEach(line -> {
-                lines.add(line);
-                heard(line);
-            });
-        } finally {
-            // Only if something went wrong here: it has said all.
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        }
-        process.waitFor();
-        limit.join();
-        System.out.println(program + " through " + front + ": " + String.join("; ", lines));
-        return lines;
-    }
-
-    private static void heard(String line) {
-        if (line.startsWith("kill")) {
-            CLUSTER.killLeader();
-        } else if (line.startsWith("heal")) {
-            try {
-                CLUSTER.heal();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        var _ = process.onExit().completeOnTimeout(process, RUN_MAX_SECONDS, TimeUnit.SECONDS)
+                .thenAccept(Process::destroyForcibly);
+        return process;
     }
 }

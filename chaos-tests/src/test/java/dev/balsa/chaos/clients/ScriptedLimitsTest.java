@@ -11,18 +11,19 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.redisson.Redisson;
 import org.redisson.api.RRateLimiter;
 import org.redisson.api.RateType;
@@ -42,6 +43,8 @@ import redis.clients.jedis.exceptions.JedisNoScriptException;
 class ScriptedLimitsTest {
     private static final int CLIENTS = 8;
     private static final long RUN_MILLIS = 6000;
+    /** Between two calls of a client: they are still many times more than may pass. */
+    private static final long PAUSE_NANOS = 2_000_000;
     private static final int LIMIT = 20;
     private static final long WINDOW_MICROS = 500_000;
     /** A call that takes longer says nothing of when it passed. */
@@ -92,20 +95,33 @@ class ScriptedLimitsTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Limiter.class)
-    void never_more_than_the_limit_pass(Limiter limiter) throws Exception {
-        String front = limiter.ordinal() % 2 == 0 ? "node" : "proxy";
-        String[] address = CLUSTER.addresses(front).getFirst().split(":", -1);
+    @Test
+    void never_more_than_the_limit_pass() throws Exception {
+        Map<Limiter, Queue<Long>> passed = new EnumMap<>(Limiter.class);
+        List<Load<?>> loads = new ArrayList<>();
+        for (Limiter limiter : Limiter.values()) {
+            Queue<Long> times = new ConcurrentLinkedQueue<>();
+            passed.put(limiter, times);
+            loads.add(load(limiter, times));
+        }
+        run(loads);
+        passed.forEach(ScriptedLimitsTest::judge);
+    }
+
+    /** @param passed gets the time of each call that passes, in microseconds */
+    private static Load<Jedis> load(Limiter limiter, Queue<Long> passed) {
+        String[] address = CLUSTER.addresses(limiter.ordinal() % 2 == 0 ? "node" : "proxy").getFirst().split(":", -1);
         String key = "{" + FailingCluster.TAG + "}" + limiter;
-        Queue<Long> passed = new ConcurrentLinkedQueue<>();
         int least = (int) (RUN_MILLIS * 1000 / WINDOW_MICROS * LIMIT / 4);
-        load(() -> new Jedis(address[0], Integer.parseInt(address[1]), 20_000), (jedis, id) -> {
+        return new Load<>(() -> new Jedis(address[0], Integer.parseInt(address[1]), 20_000), (jedis, id) -> {
             long micros = call(jedis, limiter.script, key, id);
             if (micros > 0) {
                 passed.add(micros);
             }
         }, killed -> passed.size() > least && passed.stream().anyMatch(micros -> micros > killed * 1000));
+    }
+
+    private static void judge(Limiter limiter, Queue<Long> passed) {
         List<Long> times = new ArrayList<>(passed);
         times.sort(Comparator.naturalOrder());
         for (int i = 0; i < times.size(); i++) {
@@ -114,8 +130,8 @@ class ScriptedLimitsTest {
                 assertThat(j - i + 1.0).as(limiter + ": within " + micros + " us").isLessThanOrEqualTo(limiter.most(micros));
             }
         }
-        System.out.println(limiter + " through " + front + ": " + times.size() + " passed, " + LIMIT + " in "
-                + WINDOW_MICROS / 1000 + " ms are allowed");
+        System.out.println(limiter + ": " + times.size() + " passed, " + LIMIT + " in " + WINDOW_MICROS / 1000
+                + " ms are allowed");
     }
 
     private static long call(Jedis jedis, String script, String key, String id) {
@@ -149,7 +165,7 @@ class ScriptedLimitsTest {
         try {
             RRateLimiter limiter = client.getRateLimiter("{" + FailingCluster.TAG + "}redisson");
             assertThat(limiter.trySetRate(RateType.OVERALL, LIMIT, Duration.ofMillis(millis))).isTrue();
-            load(() -> () -> {}, (none, id) -> {
+            run(List.of(new Load<>(() -> () -> {}, (none, id) -> {
                 long asked = System.currentTimeMillis();
                 if (!limiter.tryAcquire()) {
                     return;
@@ -160,7 +176,7 @@ class ScriptedLimitsTest {
                     late.incrementAndGet();
                 }
             }, killed -> passed.size() + late.get() > RUN_MILLIS / millis * LIMIT / 4
-                    && passed.stream().anyMatch(asked -> asked > killed));
+                    && passed.stream().anyMatch(asked -> asked > killed))));
         } finally {
             client.shutdown();
         }
@@ -185,41 +201,52 @@ class ScriptedLimitsTest {
     }
 
     /**
-     * Many clients ask until the time is over and there is enough, however slow the machine; the leader is killed in
-     * between. What has no known outcome counts as refused.
+     * Who asks a limiter. What has no known outcome counts as refused.
      *
-     * @param enough of the time of the kill, in milliseconds
+     * @param enough whether enough was asked, by the time of the kill in milliseconds
      */
-    private static <C extends Closeable> void load(Opening<C> opening, Asking<C> asking, LongPredicate enough)
-            throws Exception {
+    private record Load<C extends Closeable>(Opening<C> opening, Asking<C> asking, LongPredicate enough) {
+        /** One client's life. */
+        void ask(int number, AtomicBoolean running, Queue<Throwable> failures) {
+            for (int n = 0; running.get();) {
+                try (C connection = opening.open()) {
+                    while (running.get()) {
+                        asking.ask(connection, number + "-" + n++);
+                        LockSupport.parkNanos(PAUSE_NANOS);
+                    }
+                } catch (JedisConnectionException | JedisClusterException | RedisTimeoutException
+                        | RedisConnectionException lost) {
+                    // Nobody knows, or the cluster was down for longer than it waits: the next connection goes on.
+                    n++;
+                } catch (Exception e) {
+                    failures.add(e);
+                }
+            }
+        }
+    }
+
+    /**
+     * Many clients of each limiter ask until the time is over and there is enough, however slow the machine; the leader
+     * is killed in between.
+     */
+    private static void run(List<Load<?>> loads) throws Exception {
         long begun = System.nanoTime();
         AtomicBoolean running = new AtomicBoolean(true);
         List<Thread> clients = new ArrayList<>();
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        for (int i = 0; i < CLIENTS; i++) {
-            int number = i;
-            clients.add(Thread.ofPlatform().start(() -> {
-                for (int n = 0; running.get();) {
-                    try (C connection = opening.open()) {
-                        while (running.get()) {
-                            asking.ask(connection, number + "-" + n++);
-                        }
-                    } catch (JedisConnectionException | JedisClusterException | RedisTimeoutException
-                            | RedisConnectionException lost) {
-                        // Nobody knows, or the cluster was down for longer than it waits: the next connection goes on.
-                        n++;
-                    } catch (Exception e) {
-                        failures.add(e);
-                    }
-                }
-            }));
+        for (Load<?> load : loads) {
+            for (int i = 0; i < CLIENTS; i++) {
+                int number = i;
+                clients.add(Thread.ofPlatform().start(() -> load.ask(number, running, failures)));
+            }
         }
         try {
             await().atMost(PATIENCE).until(() -> System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS / 3));
             CLUSTER.killLeader();
             long killed = System.currentTimeMillis();
             await().atMost(PATIENCE).until(() -> !failures.isEmpty()
-                    || System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS) && enough.test(killed));
+                    || System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)
+                            && loads.stream().allMatch(load -> load.enough.test(killed)));
         } finally {
             running.set(false);
         }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Assumptions;
 
 /** A program of Redis's own, run to its end. Stateless. */
-final class Tool {
+public final class Tool {
     private static final int RUN_MAX_SECONDS = 60;
 
     private Tool() {}
@@ -22,14 +22,14 @@ final class Tool {
      * @param output standard output and standard error
      * @param cut whether it took too long and was killed
      */
-    record Result(int status, String output, boolean cut) {
+    public record Result(int status, String output, boolean cut) {
         List<String> lines() {
             return output.lines().toList();
         }
     }
 
     /** Skips the test, with a printed reason, where the program is not installed. */
-    static void require(String program) {
+    public static void require(String program) {
         boolean installed = false;
         for (String directory : System.getenv("PATH").split(":", -1)) {
             installed |= Files.isExecutable(Path.of(directory, program));
@@ -41,7 +41,7 @@ final class Tool {
     }
 
     /** @param input what the program reads from its standard input */
-    static Result run(String input, List<String> command) throws IOException, InterruptedException {
+    public static Result run(String input, List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         Thread writer = Thread.ofVirtual().start(() -> {
             try (var out = process.getOutputStream()) {

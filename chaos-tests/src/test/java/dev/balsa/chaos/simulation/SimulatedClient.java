@@ -4,9 +4,12 @@ import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.node.command.Commands;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.EventLoop;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,34 @@ final class SimulatedClient {
     static final int KEYS = 2;
     private static final int PATIENCE_MILLIS = 300;
     private static final int RETRY_MILLIS = 7;
+    /** After so long another leader may be known, and the link to this one is given up. */
+    private static final int LINK_MILLIS = 60;
+
+    /** What becomes of an addition of which nobody has said what became of it. */
+    enum Unknown {
+        /** It may have happened. */
+        STAYS,
+        /** The group's log knows, and is asked. */
+        RESUMED,
+        /** A planted bug: it is sent again. */
+        SENT_AGAIN,
+        /** A planted bug: who leads says what it knows, before it has applied what its predecessors have left. */
+        ASKED_TOO_EARLY,
+        /** A planted bug: it gets the reply of the one before it. */
+        MIXED_UP;
+
+        boolean isResumed() {
+            return this == RESUMED || this == ASKED_TOO_EARLY || this == MIXED_UP;
+        }
+    }
 
     private final int step;
     private final Recorder recorder;
     private final Random random;
-    private final boolean resends;
+    private final Unknown unknown;
+    /** Who numbers the additions, 0 = it has not begun, and the last number. */
+    private long sender;
+    private long number;
     private int process;
     private @Nullable Operation open;
     private int target;
@@ -33,8 +59,10 @@ final class SimulatedClient {
         final Value value;
         final long untilMillis;
         long sendMillis;
-        /** Whether an attempt is on its way. */
+        /** Whether an attempt is on its way, when it was made, and how many there were. */
         boolean sent;
+        long sentMillis;
+        int attempts;
         /** Whether an attempt may have had an effect that nobody knows of. */
         boolean unsure;
 
@@ -46,12 +74,12 @@ final class SimulatedClient {
         }
     }
 
-    SimulatedClient(int process, int step, Recorder recorder, Random random, boolean resends) {
+    SimulatedClient(int process, int step, Recorder recorder, Random random, Unknown unknown) {
         this.process = process;
         this.step = step;
         this.recorder = recorder;
         this.random = random;
-        this.resends = resends;
+        this.unknown = unknown;
     }
 
     boolean busy() {
@@ -69,7 +97,12 @@ final class SimulatedClient {
         if (operation == null) {
             return;
         }
-        if (nowMillis >= operation.untilMillis) {
+        boolean linkIsLost = operation.sent && (!up[target] || nowMillis >= operation.sentMillis + LINK_MILLIS);
+        if (isNumbered(operation) && linkIsLost) {
+            operation.attempts++;
+            operation.unsure |= sender != 0;
+            elsewhere(operation, nowMillis);
+        } else if (nowMillis >= operation.untilMillis && !isNumbered(operation)) {
             giveUp();
         } else if (!operation.sent && nowMillis >= operation.sendMillis) {
             if (up[target]) {
@@ -96,7 +129,97 @@ final class SimulatedClient {
         Args args = operation.f.equals("read") ? Args.of("GET", key)
                 : Args.of("INCRBY", key, Long.toString(operation.value.asList().getLast().asLong()));
         operation.sent = true;
+        operation.sentMillis = nowMillis;
+        if (isNumbered(operation) && operation.unsure) {
+            resume(operation, replica, nowMillis);
+            return;
+        }
+        if (isNumbered(operation) && sender == 0) {
+            open(operation, replica, nowMillis);
+            return;
+        }
+        number += isNumbered(operation) ? 1 : 0;
         replica.group().submit(new Asked(operation, args, replica.group().loop(), nowMillis), args);
+    }
+
+    private boolean isNumbered(Operation operation) {
+        return unknown.isResumed() && operation.f.equals("add");
+    }
+
+    private void open(Operation operation, SimulatedReplica replica, long nowMillis) {
+        long id = random.nextLong() >>> 1 | 1;
+        Args args = Args.of("BALSA", "SENDER", "OPEN", Long.toString(id), "2");
+        replica.group().submit(new Asked(operation, args, replica.group().loop(), nowMillis) {
+            @Override
+            protected void ended(String outcome) {
+                if (!isAwaited()) {
+                    return;
+                }
+                if (outcome.equals("+OK")) {
+                    sender = id;
+                    number = 0;
+                    operation.sent = false;
+                } else {
+                    elsewhere(operation, nowMillis);
+                }
+            }
+
+            @Override
+            public void outcomeUnknown(String reason) {
+                notExecuted(new Refusal.NotLeader(""), args);
+            }
+        }, args);
+    }
+
+    private void resume(Operation operation, SimulatedReplica replica, long nowMillis) {
+        if (unknown == Unknown.ASKED_TOO_EARLY) {
+            if (replica.group().leads()) {
+                Map<Long, RespReply> replies = new HashMap<>();
+                replica.group().keyspace().senders().resume(sender, 0, 0, (ran, reply) -> replies.put(ran,
+                        new RespReply.Bulk(reply == null ? new byte[0] : reply)));
+                resumed(operation, replies);
+            } else {
+                elsewhere(operation, nowMillis);
+            }
+            return;
+        }
+        Args args = Args.of("BALSA", "SENDER", "RESUME", Long.toString(sender), "0");
+        replica.group().submit(new Asked(operation, args, replica.group().loop(), nowMillis) {
+            @Override
+            public void reply(byte[] bytes, int offset, int length) {
+                if (!isAwaited()) {
+                    return;
+                }
+                if (RespReply.parse(bytes, offset, offset + length) instanceof RespReply.Array(List<RespReply> items)) {
+                    Map<Long, RespReply> replies = new HashMap<>();
+                    for (int i = 1; i < items.size(); i += 2) {
+                        replies.put(((RespReply.Int) items.get(i)).value(), items.get(i + 1));
+                    }
+                    resumed(operation, replies);
+                } else {
+                    elsewhere(operation, nowMillis);
+                }
+            }
+
+            @Override
+            public void outcomeUnknown(String reason) {
+                notExecuted(new Refusal.NotLeader(""), args);
+            }
+        }, args);
+    }
+
+    private void resumed(Operation operation, Map<Long, RespReply> replies) {
+        sender = 0;
+        operation.unsure = false;
+        RespReply reply = replies.get(number);
+        if (unknown == Unknown.MIXED_UP && number > 1 && reply != null) {
+            reply = replies.get(number - 1);
+        }
+        if (reply instanceof RespReply.Bulk bulk) {
+            replied(operation, bulk.text().strip());
+        } else {
+            operation.sent = false;
+        }
     }
 
     /** The end of waiting: what was on its way may happen yet. */
@@ -130,11 +253,14 @@ final class SimulatedClient {
         }
     }
 
-    private void unknown(Operation operation, long nowMillis) {
+    private void heardNothing(Operation operation, long nowMillis) {
         if (open != operation) {
             return;
         }
-        if (resends || operation.f.equals("read")) {
+        if (isNumbered(operation)) {
+            operation.unsure = true;
+            elsewhere(operation, nowMillis);
+        } else if (unknown == Unknown.SENT_AGAIN || operation.f.equals("read")) {
             elsewhere(operation, nowMillis);
         } else {
             operation.unsure = true;
@@ -142,14 +268,31 @@ final class SimulatedClient {
         }
     }
 
-    private final class Asked extends FakeRequest {
+    private class Asked extends FakeRequest {
         private final Operation operation;
         private final long nowMillis;
+        private final int attempt;
 
         Asked(Operation operation, Args args, EventLoop loop, long nowMillis) {
             super(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec());
             this.operation = operation;
             this.nowMillis = nowMillis;
+            this.attempt = ++operation.attempts;
+        }
+
+        /** Whether the client still listens on this link. */
+        final boolean isAwaited() {
+            return open == operation && operation.attempts == attempt;
+        }
+
+        @Override
+        public long sender() {
+            return spec().name().equals("incrby") && isNumbered(operation) ? sender : 0;
+        }
+
+        @Override
+        public long number() {
+            return number;
         }
 
         @Override
@@ -159,19 +302,23 @@ final class SimulatedClient {
 
         @Override
         protected void ended(String outcome) {
-            replied(operation, outcome);
+            if (isAwaited()) {
+                replied(operation, outcome);
+            }
         }
 
         @Override
         public void notExecuted(Refusal refusal, Args args) {
-            if (open == operation) {
+            if (isAwaited()) {
                 elsewhere(operation, nowMillis + RETRY_MILLIS);
             }
         }
 
         @Override
         public void outcomeUnknown(String reason) {
-            unknown(operation, nowMillis + RETRY_MILLIS);
+            if (isAwaited()) {
+                heardNothing(operation, nowMillis + RETRY_MILLIS);
+            }
         }
     }
 }

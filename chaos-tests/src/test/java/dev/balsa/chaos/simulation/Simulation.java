@@ -20,11 +20,13 @@ public final class Simulation {
     private static final int CLIENTS = 4;
     private static final int MILLIS = 1_500;
     private static final int CALM_MILLIS = 400;
+    /** For clients that do not give up. */
+    private static final int CALM_MAX_MILLIS = 10_000;
     private static final long WALL_MILLIS = 1_700_000_000_000L;
 
     private final Random random;
     private final long seed;
-    private final boolean resends;
+    private final SimulatedClient.Unknown unknown;
     private final ExecutorService background;
     private final InMemoryRaft raft;
     private final Recorder recorder;
@@ -35,11 +37,12 @@ public final class Simulation {
     private final long[] skew = new long[REPLICAS];
     private int started;
 
-    private Simulation(long seed, Path directory, ExecutorService background, boolean resends) {
+    private Simulation(long seed, Path directory, ExecutorService background,
+            SimulatedClient.Unknown unknown) {
         this.seed = seed;
         this.random = new Random(seed);
         this.background = background;
-        this.resends = resends;
+        this.unknown = unknown;
         for (int i = 0; i < REPLICAS; i++) {
             skew[i] = random.nextLong(2_000) - 1_000;
             replicas.add(replica(i));
@@ -55,11 +58,12 @@ public final class Simulation {
     /**
      * A whole run.
      *
-     * @param resends plants a bug: a write of unknown outcome is sent again as if it had not been executed
+     * @param unknown what becomes of writes of unknown outcome; some answers are planted bugs
      * @return what its clients did and saw: counters, as {@code add} and {@code read} of {@code [key n]}
      */
-    public static History run(long seed, Path directory, ExecutorService background, boolean resends) {
-        Simulation simulation = new Simulation(seed, directory, background, resends);
+    public static History run(long seed, Path directory, ExecutorService background,
+            SimulatedClient.Unknown unknown) {
+        Simulation simulation = new Simulation(seed, directory, background, unknown);
         try {
             return simulation.run();
         } finally {
@@ -84,7 +88,7 @@ public final class Simulation {
         }
         raft.elect(random.nextInt(REPLICAS));
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(new SimulatedClient(i, CLIENTS, recorder, random, resends));
+            clients.add(new SimulatedClient(i, CLIENTS, recorder, random, unknown));
         }
         int next = 50 + random.nextInt(100);
         for (int millis = 0; millis < MILLIS; millis++) {
@@ -161,12 +165,14 @@ public final class Simulation {
             restart(i);
         }
         elect(random.nextInt(REPLICAS));
-        for (int millis = 0; millis < CALM_MILLIS; millis++) {
+        for (int millis = 0; millis < CALM_MILLIS
+                || millis < CALM_MAX_MILLIS && clients.stream().anyMatch(SimulatedClient::busy); millis++) {
             millisecond(false);
         }
         clients.forEach(SimulatedClient::giveUp);
         for (long key = 0; key < SimulatedClient.KEYS; key++) {
-            SimulatedClient last = new SimulatedClient(1_000 + (int) key, 0, recorder, random, false);
+            SimulatedClient last = new SimulatedClient(1_000 + (int) key, 0, recorder, random,
+                    SimulatedClient.Unknown.STAYS);
             last.begin("read", Value.vector(Value.of(key), Value.nil()), raft.nowMillis());
             clients.clear();
             clients.add(last);

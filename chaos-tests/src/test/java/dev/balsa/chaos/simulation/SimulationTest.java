@@ -9,6 +9,7 @@ import dev.balsa.chaos.check.Model;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.Op;
+import dev.balsa.chaos.simulation.SimulatedClient.Unknown;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** A thousand seeds; {@code -Dbalsa.seed=N} runs one of them alone. */
@@ -51,7 +54,7 @@ class SimulationTest {
         long start = System.nanoTime();
         long succeeded = 0;
         for (long seed = first; seed <= last; seed++) {
-            History history = Simulation.run(seed, directory, background, false);
+            History history = Simulation.run(seed, directory, background, Unknown.STAYS);
             Verdict verdict = judge(history);
             assertThat(verdict.outcome()).as("again with -Dbalsa.seed=%d: %s", seed, verdict)
                     .isEqualTo(Verdict.Outcome.VALID);
@@ -65,8 +68,8 @@ class SimulationTest {
     @Test
     void the_same_seed_is_the_same_run() {
         for (long seed = 1; seed <= 20; seed++) {
-            assertThat(Simulation.run(seed, directory, background, false))
-                    .isEqualTo(Simulation.run(seed, directory, background, false));
+            assertThat(Simulation.run(seed, directory, background, Unknown.STAYS))
+                    .isEqualTo(Simulation.run(seed, directory, background, Unknown.STAYS));
         }
     }
 
@@ -74,10 +77,36 @@ class SimulationTest {
     void a_write_that_is_sent_again_without_its_id_is_caught() {
         int caught = 0;
         for (long seed = 1; seed <= 200; seed++) {
-            Verdict verdict = judge(Simulation.run(seed, directory, background, true));
+            Verdict verdict = judge(Simulation.run(seed, directory, background, Unknown.SENT_AGAIN));
             caught += verdict.outcome() == Verdict.Outcome.INVALID ? 1 : 0;
         }
         System.out.println(caught + " of 200 seeds caught a write that was done twice");
+        assertThat(caught).isPositive();
+    }
+
+    /** Clients whose writes are numbered are never left without an answer, and none is done twice. */
+    @Test
+    void numbered_writes_have_an_outcome_whatever_happens_to_their_leader() {
+        Long only = Long.getLong("balsa.seed");
+        for (long seed = only == null ? 1 : only; seed <= (only == null ? SEEDS : only); seed++) {
+            History history = Simulation.run(seed, directory, background, Unknown.RESUMED);
+            Verdict verdict = judge(history);
+            assertThat(verdict.outcome()).as("again with -Dbalsa.seed=%d: %s", seed, verdict)
+                    .isEqualTo(Verdict.Outcome.VALID);
+            long info = history.ops().stream().filter(op -> op.type() == Op.Type.INFO).count();
+            assertThat(info).as("unanswered additions of seed %d", seed).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Unknown.class, names = {"ASKED_TOO_EARLY", "MIXED_UP"})
+    void a_mistake_with_numbers_is_caught(Unknown mistake) {
+        int caught = 0;
+        for (long seed = 1; seed <= 200; seed++) {
+            Verdict verdict = judge(Simulation.run(seed, directory, background, mistake));
+            caught += verdict.outcome() == Verdict.Outcome.INVALID ? 1 : 0;
+        }
+        System.out.println(caught + " of 200 seeds caught " + mistake);
         assertThat(caught).isPositive();
     }
 

@@ -27,6 +27,14 @@ public interface ClusterView {
         return true;
     }
 
+    /**
+     * Whether clients that follow the map bring commands for a slot to this process although another group has it by
+     * now: they are passed on until the map says so.
+     */
+    default boolean passesOn(int slot) {
+        return false;
+    }
+
     /** Cluster address {@code host:port} of the group's leader; empty if none is known. */
     String leaderAddress(int group);
 }

@@ -32,6 +32,18 @@ public interface Request {
         return 0;
     }
 
+    /**
+     * The link that has numbered it, so that its group keeps what it was answered; 0: none. {@link #number()} is the
+     * number.
+     */
+    default long sender() {
+        return 0;
+    }
+
+    default long number() {
+        return 0;
+    }
+
     /** Whether a follower may serve it ({@code READONLY} session and a read-only command). */
     default boolean followerMayServe() {
         return false;
@@ -67,6 +79,14 @@ public interface Request {
     default long readNanos() {
         return 0;
     }
+
+    /** System.nanoTime() when it arrived; 0: that is not known. */
+    default long startedNanos() {
+        return 0;
+    }
+
+    /** Has it told, on the request's loop, when its reply is on its way to the client. Before it is answered. */
+    default void whenSent(Runnable listener) {}
 
     /** Whether the reply may come in parts. */
     default boolean takesParts() {
@@ -142,6 +162,27 @@ public interface Request {
          * Another replica leads, or none does now; {@code leader} is its cluster address {@code host:port}, or empty.
          */
         record NotLeader(String leader) implements Refusal {}
+
+        /**
+         * The group does not hold a slot of its keys: it is on its way to another group, or there by now. The front
+         * looks anew whose it is, and asks there.
+         */
+        record Moving(int slot) implements Refusal {
+            private static final String LINE = "TRYAGAIN slot ";
+            private static final String REST = " is moving to another group";
+
+            /** The error line for fronts of other processes, without its minus. */
+            public String line() {
+                return LINE + slot + REST;
+            }
+
+            /** The refusal that {@link #line} tells of; null: it is another error. */
+            public static @Nullable Moving of(String line) {
+                boolean is = line.startsWith(LINE) && line.endsWith(REST);
+                String number = is ? line.substring(LINE.length(), line.length() - REST.length()) : "";
+                return number.matches("[0-9]{1,5}") ? new Moving(Integer.parseInt(number)) : null;
+            }
+        }
 
         /** Too much is in flight; waiting helps. */
         record Busy(String reason) implements Refusal {}

@@ -2,6 +2,9 @@ package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Requests made of other requests. Stateless. */
 public final class RequestBytes {
@@ -19,6 +22,24 @@ public final class RequestBytes {
             arguments[i] = args.copy(i + skipped);
         }
         return Args.of(arguments);
+    }
+
+    /** Copies of all arguments. */
+    public static List<byte[]> words(Args args) {
+        List<byte[]> words = new ArrayList<>(args.count());
+        for (int i = 0; i < args.count(); i++) {
+            words.add(args.copy(i));
+        }
+        return words;
+    }
+
+    /** Words of a command: texts and numbers as they are written, bytes as they are. */
+    public static List<byte[]> words(Object... parts) {
+        List<byte[]> words = new ArrayList<>(parts.length);
+        for (Object part : parts) {
+            words.add(part instanceof byte[] bytes ? bytes : part.toString().getBytes(StandardCharsets.US_ASCII));
+        }
+        return words;
     }
 
     /** Appends the request as a RESP array. */

@@ -1,12 +1,9 @@
 package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /** The groups of a cluster map, ready for look-up by slot. Immutable. */
 public final class SlotMap {
@@ -18,31 +15,18 @@ public final class SlotMap {
     private final int single;
 
     public SlotMap(ClusterMap map) {
-        Arrays.fill(groupOfSlot, NONE);
-        List<ClusterMap.Group> serving = new ArrayList<>();
-        for (ClusterMap.Group group : map.groups()) {
-            for (SlotRange range : group.slots()) {
-                Arrays.fill(groupOfSlot, range.first(), range.last() + 1, group.id());
-            }
-            if (!group.slots().isEmpty()) {
-                serving.add(group);
-            }
-        }
-        serving.sort(Comparator.comparingInt(group -> lowest(group.slots())));
-        groups = serving.stream().mapToInt(ClusterMap.Group::id).toArray();
-        boolean all = groups.length == 1;
-        for (int group : groupOfSlot) {
-            all &= group != NONE;
-        }
-        single = all ? groups[0] : NONE;
+        this(slot -> {
+            ClusterMap.Group group = map.groupOf(slot);
+            return group == null ? NONE : group.id();
+        });
     }
 
-    private static int lowest(List<SlotRange> ranges) {
-        int lowest = Slots.COUNT;
-        for (SlotRange range : ranges) {
-            lowest = Math.min(lowest, range.first());
-        }
-        return lowest;
+    /** @param owners the group of each slot, or {@link #NONE} */
+    public SlotMap(IntUnaryOperator owners) {
+        Arrays.setAll(groupOfSlot, owners);
+        // In the order of their first slots.
+        groups = Arrays.stream(groupOfSlot).filter(group -> group != NONE).distinct().toArray();
+        single = groups.length == 1 && Arrays.stream(groupOfSlot).allMatch(group -> group != NONE) ? groups[0] : NONE;
     }
 
     /** The group that serves a slot, or {@link #NONE}. */

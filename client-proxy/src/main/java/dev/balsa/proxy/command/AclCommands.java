@@ -127,7 +127,7 @@ final class AclCommands {
             return;
         }
         if (args.count() > 3) {
-            subcommandSyntax(args, reply);
+            SessionCommands.tooMany("ACL", args, reply);
             return;
         }
         String name = args.text(2).toLowerCase(Locale.ROOT);
@@ -143,14 +143,10 @@ final class AclCommands {
         found.forEach(reply::bulk);
     }
 
-    private static void subcommandSyntax(Args args, RespWriter reply) {
-        reply.error("ERR unknown subcommand or wrong number of arguments for '" + args.text(1) + "'. Try ACL HELP.");
-    }
-
     private static void generatePassword(Args args, RespWriter reply) {
         long bits = args.count() > 2 ? args.number(2) : PASSWORD_BITS;
         if (args.count() > 3) {
-            subcommandSyntax(args, reply);
+            SessionCommands.tooMany("ACL", args, reply);
         } else if (bits == Long.MIN_VALUE) {
             reply.error(SessionCommands.NOT_AN_INTEGER);
         } else if (bits <= 0 || bits > PASSWORD_MAX_BITS) {
@@ -192,7 +188,7 @@ final class AclCommands {
     private static void log(AclLog log, Args args, RespWriter reply) {
         long count = LOG_ENTRIES;
         if (args.count() > 3) {
-            subcommandSyntax(args, reply);
+            SessionCommands.tooMany("ACL", args, reply);
             return;
         }
         if (args.count() == 3 && args.is(2, "RESET")) {

@@ -222,19 +222,22 @@ final class ClientCommands {
     }
 
     private static void pause(Client client, Args args, RespWriter reply) {
-        boolean writesOnly = false;
-        if (args.count() > 3) {
-            writesOnly = args.is(3, "WRITE");
-            if (args.count() > 4 || (!writesOnly && !args.is(3, "ALL"))) {
-                reply.error("ERR CLIENT PAUSE mode must be WRITE or ALL");
-                return;
-            }
+        boolean writesOnly = args.count() > 3 && args.is(3, "WRITE");
+        if (args.count() > 4) {
+            SessionCommands.tooMany("CLIENT", args, reply);
+            return;
+        }
+        if (args.count() == 4 && !writesOnly && !args.is(3, "ALL")) {
+            reply.error("ERR CLIENT PAUSE mode must be WRITE or ALL");
+            return;
         }
         long millis = args.number(2);
         if (millis == Long.MIN_VALUE) {
             reply.error("ERR timeout is not an integer or out of range");
         } else if (millis < 0) {
             reply.error("ERR timeout is negative");
+        } else if (millis > Long.MAX_VALUE - System.currentTimeMillis()) {
+            reply.error("ERR timeout is out of range");
         } else {
             client.front().pause().start(millis, writesOnly, client.loop().loop());
             reply.ok();

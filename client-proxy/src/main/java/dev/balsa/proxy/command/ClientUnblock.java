@@ -18,7 +18,9 @@ final class ClientUnblock {
         boolean error = args.count() == 4 && args.is(3, "ERROR");
         long id = args.number(2);
         RespWriter reply = client.loop().writer(client.session().protocol());
-        if (args.count() == 4 && !error && !args.is(3, "TIMEOUT")) {
+        if (args.count() > 4) {
+            SessionCommands.tooMany("CLIENT", args, reply);
+        } else if (args.count() == 4 && !error && !args.is(3, "TIMEOUT")) {
             reply.error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         } else if (id == Long.MIN_VALUE) {
             reply.error(SessionCommands.NOT_AN_INTEGER);

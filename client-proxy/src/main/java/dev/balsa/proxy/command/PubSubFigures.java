@@ -46,8 +46,7 @@ public final class PubSubFigures {
 
     private static void names(Channels channels, ChannelKind kind, Args args, RespWriter reply) {
         if (args.count() > 3) {
-            reply.error("ERR unknown subcommand or wrong number of arguments for '" + args.text(1)
-                    + "'. Try PUBSUB HELP.");
+            SessionCommands.tooMany("PUBSUB", args, reply);
             return;
         }
         List<ChannelName> found = channels.names(kind, args.count() == 3 ? args.copy(2) : null);

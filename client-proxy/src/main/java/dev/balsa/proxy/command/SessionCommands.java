@@ -88,6 +88,12 @@ public final class SessionCommands {
         return true;
     }
 
+    /** The error for a subcommand that has too many arguments, in Redis' words. */
+    static void tooMany(String container, Args args, RespWriter reply) {
+        reply.error("ERR unknown subcommand or wrong number of arguments for '" + args.text(1) + "'. Try " + container
+                + " HELP.");
+    }
+
     /** A command's request, whose silence it may change, and the writer of its reply. */
     record Answer(Pending pending, RespWriter reply) {}
 

@@ -25,7 +25,6 @@ import java.util.Set;
 
 /** What a connection listens to, and its commands about channels. Owned by the connection's loop. */
 public final class Subscriptions implements Subscriber {
-    private static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
     private final Client client;
     private final Requests requests;
@@ -288,7 +287,7 @@ public final class Subscriptions implements Subscriber {
         int slot = Slots.slot(args, 1);
         for (int i = 2; i <= count; i++) {
             if (Slots.slot(args, i) != slot) {
-                return CROSSSLOT;
+                return Router.CROSSSLOT;
             }
         }
         int group = client.front().view().slots().groupOf(slot);

@@ -17,6 +17,14 @@ public final class ConnectionDirectives {
                     + "addresses turns it off."),
             live("tcp-keepalive", new Whole(0, Integer.MAX_VALUE), "300",
                     "Seconds after which a silent connection is probed; 0: never."),
+            live("resume-writes-millis", new Whole(0, 3_600_000), "0",
+                    "How long a write whose leader is lost waits for the next one to say what became of it, or to take "
+                    + "it; 0: its connection is closed."),
+            live("commands-span-groups", new Flag(), "no",
+                    "Whether commands, transactions and scripts run whose keys belong to several groups; no: they "
+                    + "answer CROSSSLOT."),
+            live("loan-max-bytes", new Whole(0, 1 << 30), "67108864",
+                    "The most bytes of values that a group lends to such a command."),
             start("http-port", new Whole(0, 65_535), "0", "Port for probes, metrics and the console; 0: closed."),
             start("http-bind", new Words(), "127.0.0.1", "Addresses of http-port."),
             start("http-tls", new Flag(), "no", "Whether http-port speaks TLS, with the certificates below."),

@@ -121,6 +121,21 @@ public sealed interface Kind {
         }
     }
 
+    /** A length of time such as 30m, 12h or 7d; empty: none, if there may be none. */
+    record Time(boolean mayBeEmpty) implements Kind {
+        @Override
+        public Checked check(List<String> words) {
+            String word = words.getFirst();
+            return word.matches("0*[1-9][0-9]{0,5}[smhd]") || mayBeEmpty && word.isEmpty() ? new Good(word)
+                    : new Bad("argument must be " + allowed());
+        }
+
+        @Override
+        public String allowed() {
+            return "a time such as 30m, 12h or 7d";
+        }
+    }
+
     /** Rights of a file in octal digits, as chmod takes them. */
     record Rights() implements Kind {
         private static final int ALL = 0777;
@@ -191,6 +206,21 @@ public sealed interface Kind {
         @Override
         public String allowed() {
             return "text";
+        }
+    }
+
+    /** Where something answers by HTTP; may be empty. */
+    record WebAddress() implements Kind {
+        @Override
+        public Checked check(List<String> words) {
+            String text = words.getFirst();
+            return text.isEmpty() || text.matches("https?://[\\w.:\\[\\]-]+(/[\\w./%~-]*)?") ? new Good(text)
+                    : new Bad("argument must be like http://127.0.0.1:4318");
+        }
+
+        @Override
+        public String allowed() {
+            return "an address like http://127.0.0.1:4318";
         }
     }
 

@@ -309,6 +309,12 @@ final class Answers implements Outbox {
     @Override
     public void refused(Pending pending, Refusal why, Args args) {
         boolean alone = pending == exclusive;
+        if (why instanceof Refusal.Moving moving && client.session().isFront() && !client.closed()
+                && (pending.sender() != 0 || router.isServedBy(pending.group(), moving))) {
+            // Other clients of that front must not wait with this one.
+            router.fail(pending, moving.line());
+            return;
+        }
         if (client.closed() || !router.refused(pending, why, args)) {
             if (answered(pending)) {
                 submissions.keep(pending, why, args);

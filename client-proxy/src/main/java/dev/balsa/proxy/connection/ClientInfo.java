@@ -72,6 +72,12 @@ final class ClientInfo {
             flags.append('t').append(tracking.brokenRedirect() ? "R" : "");
             flags.append(tracking.options().bcast() ? "B" : "");
         }
+        if (client.leaves()) {
+            flags.append('c');
+        }
+        if (client.peer().isOfSocketFile()) {
+            flags.append('U');
+        }
         if (client.session().readOnly()) {
             flags.append('r');
         }
@@ -80,9 +86,6 @@ final class ClientInfo {
         }
         if (client.session().noTouch()) {
             flags.append('T');
-        }
-        if (client.leaves()) {
-            flags.append('c');
         }
         return flags.isEmpty() ? "N" : flags.toString();
     }

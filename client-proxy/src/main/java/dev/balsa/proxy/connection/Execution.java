@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.GroupEnvelope;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.command.SessionCommands;
 import dev.balsa.proxy.command.Subscriptions;
@@ -52,6 +53,7 @@ final class Execution implements Requests {
     private long origin;
     private final ReadingFunctions functions;
     private final QueuedCommands queue = new QueuedCommands();
+    private final LinkNumbers numbers = new LinkNumbers();
     private volatile boolean postponed;
     /** Where replies go while a command of a transaction is executed. */
     private @Nullable ReplySink within;
@@ -177,7 +179,8 @@ final class Execution implements Requests {
     private boolean byGroup(CommandEntry entry, Args args) {
         int group = router.groupOf(entry, args);
         if (group < 0) {
-            return wide(entry, args, group);
+            return group == Router.SEVERAL && entry.runsScript() && router.spansGroups() ? wideScript(entry, args)
+                    : wide(entry, args, group);
         }
         if (entry.runsScript()) {
             return script(entry, args, group);
@@ -208,6 +211,21 @@ final class Execution implements Requests {
         CommandEntry as = reads == null ? entry : entry.as(reads.spec());
         Args words = reading == null || reads == null ? args : reading;
         return toGroup(as, ScriptRights.along(session.account().user(), as, words), group, slot, answers);
+    }
+
+    /** A script whose keys belong to several groups. */
+    private boolean wideScript(CommandEntry entry, Args args) {
+        if (answers.unanswered() > 0 || !scripts.mayGo(entry, args, router.home(entry, args))) {
+            return false;
+        }
+        if (!front.monitors().none()) {
+            front.monitors().tell(client, entry, args, session.database());
+        }
+        Pending pending = take(entry).script(scripts.takeSent());
+        answers.awaitAlone(pending);
+        session.commandDone();
+        router.borrow(pending, args, ScriptRights.along(session.account().user(), entry, args));
+        return true;
     }
 
     @Override
@@ -369,13 +387,18 @@ final class Execution implements Requests {
         }
         return entry.kind() == CommandEntry.Kind.PUBSUB
                 ? !isPaused(entry, inner) && subscriptions.execute(entry, inner)
-                : toGroup(entry, inner, group, SlotMap.NONE, answers);
+                : toGroup(entry, inner, group, SlotMap.NONE,
+                        numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1));
     }
 
     @Override
     public boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink) {
         if (within != null) {
             router.submit(take(entry).target(group, slot), args);
+            return true;
+        }
+        if (!numbers.isFor(group)) {
+            answerError(entry, new Refusal.Moving(Math.max(0, slot)).line());
             return true;
         }
         boolean waits = entry.spec().mayWait(args);
@@ -393,6 +416,7 @@ final class Execution implements Requests {
             }
         }
         answers.await(pending);
+        numbers.count(pending, answers.lastPlace());
         if (waits) {
             answers.mayWait(pending, args);
         } else if (isLong) {
@@ -477,7 +501,7 @@ final class Execution implements Requests {
 
     @Override
     public Pending exec(CommandEntry entry, ReplySink sink) {
-        Pending pending = take(entry, sink);
+        Pending pending = take(entry, counted(entry, sink));
         answers.awaitAlone(pending);
         session.commandDone();
         return pending;

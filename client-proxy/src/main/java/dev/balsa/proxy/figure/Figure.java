@@ -1,5 +1,6 @@
 package dev.balsa.proxy.figure;
 
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package dev.balsa.proxy.figure;
 import static dev.balsa.proxy.figure.Figure.counter;
 import static dev.balsa.proxy.figure.Figure.counters;
 import static dev.balsa.proxy.figure.Figure.gauge;
+import static dev.balsa.proxy.figure.Figure.histogram;
 
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proxy.front.Front;
@@ -91,7 +92,9 @@ public final class FrontTable {
                     errors.forEach(
                             (code, count) -> text.line("errorstat_" + code, line -> line.field("count", count)))),
             counters("redis_errors_total", "Error replies by their first word.", (front, text) ->
-                    known(front.stats().errorStats()).forEach((code, count) -> text.sample(count, "err", code))));
+                    known(front.stats().errorStats()).forEach((code, count) -> text.sample(count, "err", code))),
+            histogram("balsa_request_seconds", "Time from the arrival of requests to their replies.",
+                    front -> front.stats().requestTimes()));
 
     private FrontTable() {}
 

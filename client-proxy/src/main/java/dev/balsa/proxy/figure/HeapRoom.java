@@ -10,10 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Whether this process has memory for a script that goes on allocating: by what its last collection has left, so that
- * garbage does not count. Stateless.
- */
+/** Whether this process has memory for a script that goes on allocating. Garbage does not count. Stateless. */
 public final class HeapRoom {
     private static final Set<String> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -29,10 +26,19 @@ public final class HeapRoom {
      * take up to twice what it is charged for them.
      */
     public static boolean has(long bytes) {
-        return kept() + 2 * bytes <= Runtime.getRuntime().maxMemory() / 8 * 3;
+        if (isLeft(bytes)) {
+            return true;
+        }
+        // Most collections leave old garbage where it is. Only one of the whole heap tells how much of it there was.
+        System.gc();
+        return isLeft(bytes);
     }
 
-    private static long kept() {
+    private static boolean isLeft(long bytes) {
+        return afterLastCollection() + 2 * bytes <= Runtime.getRuntime().maxMemory() / 8 * 3;
+    }
+
+    private static long afterLastCollection() {
         @Nullable GcInfo last = null;
         for (GarbageCollectorMXBean collector : COLLECTORS) {
             GcInfo info = collector.getLastGcInfo();

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.figure;
 
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;

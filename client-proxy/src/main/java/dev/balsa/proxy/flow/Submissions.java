@@ -138,10 +138,13 @@ public final class Submissions implements Split.Owner {
 
     private static @Nullable Pending firstRefused(Pending pending) {
         Split split = pending.split();
-        if (split != null) {
-            return split.firstRefused();
+        for (int i = 0; split != null && i < split.size(); i++) {
+            Pending first = firstRefused(split.part(i));
+            if (first != null) {
+                return first;
+            }
         }
-        return pending.state() == Pending.State.REFUSED ? pending : null;
+        return split == null && pending.state() == Pending.State.REFUSED ? pending : null;
     }
 
     /** Submits refused requests again, in their order; those for which it is too late are answered with an error. */
@@ -156,14 +159,16 @@ public final class Submissions implements Split.Owner {
 
     /** Those at a place of the ring; false: the later ones must wait. */
     private boolean retry(long place) {
-        Pending at = ring.at(place);
+        return retryIn(ring.at(place), place);
+    }
+
+    private boolean retryIn(Pending at, long place) {
         Split split = at.split();
         if (split == null) {
             return at.state() != Pending.State.REFUSED || retry(at, place);
         }
         for (int i = 0; i < split.size(); i++) {
-            Pending part = split.part(i);
-            if (part.state() == Pending.State.REFUSED && !retry(part, place)) {
+            if (!retryIn(split.part(i), place)) {
                 return false;
             }
         }
@@ -176,16 +181,34 @@ public final class Submissions implements Split.Owner {
         if (!late && order.mustWait(pending.entry(), pending.group())) {
             return false;
         }
-        boolean overtaken = ring.isOvertaken(place, pending);
+        // Whatever has overtaken it in its group had other keys: its slot refuses all.
+        boolean alone = why instanceof Refusal.Moving && pending.entry().singleKeyAt() > 0;
+        boolean overtaken = !alone && ring.isOvertaken(place, pending);
         Args args = pending.resubmit();
         refused--;
         if (late || overtaken) {
             order.submitted(pending);
             router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
+        } else if (why instanceof Refusal.Moving moving) {
+            submitAnew(pending, args, moving);
         } else {
             submit(pending, args);
         }
         return pending.state() != Pending.State.REFUSED;
+    }
+
+    /** Slots have moved: its keys may belong to another group, or to several. */
+    private void submitAnew(Pending pending, Args args, Refusal.Moving why) {
+        int group = router.groupAnew(pending, args, why);
+        if (group >= 0) {
+            submit(pending, args);
+        } else if (router.isSplit(pending.entry(), group)) {
+            Split split = router.split(pending.entry(), args);
+            submit(split, pending.split(split));
+        } else {
+            order.submitted(pending);
+            router.submitWide(pending, group, args);
+        }
     }
 
     // -- the end ------------------------------------------------------------------------------------------------

@@ -51,8 +51,8 @@ public final class Access {
     /** What they carry inside is not seen here, so they are for fronts, and for users who may everything. */
     private static boolean isBetweenFronts(String name) {
         return name.startsWith("balsa|") && switch (name) {
-            case "balsa|at", "balsa|digest", "balsa|events", "balsa|help", "balsa|history", "balsa|map",
-                    "balsa|status" ->
+            case "balsa|at", "balsa|backups", "balsa|digest", "balsa|events", "balsa|feeds", "balsa|help",
+                    "balsa|history", "balsa|keys", "balsa|map", "balsa|slow", "balsa|status" ->
                 false;
             default -> true;
         };

@@ -37,6 +37,8 @@ public final class FrontSettings implements Retry.Limits {
     private volatile long busyWaitMillis = 1_000;
     private volatile RespLimits requestLimits = RespLimits.DEFAULT;
     private volatile DebugAccess debugAccess = DebugAccess.NO;
+    private volatile boolean spansGroups;
+    private volatile int loanMaxBytes = 64 << 20;
 
     /**
      * What a client may leave unread before it is cut off.
@@ -188,6 +190,14 @@ public final class FrontSettings implements Retry.Limits {
             protectedMode = value.equals("yes");
             return null;
         });
+        settings.onChange("commands-span-groups", value -> {
+            spansGroups = value.equals("yes");
+            return null;
+        });
+        settings.onChange("loan-max-bytes", value -> {
+            loanMaxBytes = Integer.parseInt(value);
+            return null;
+        });
         settings.onChange("tcp-keepalive", value -> {
             keepaliveSeconds = Integer.parseInt(value);
             return null;
@@ -281,6 +291,16 @@ public final class FrontSettings implements Retry.Limits {
     public FrontSettings busyWaitMillis(long millis) {
         busyWaitMillis = millis;
         return this;
+    }
+
+    @Override
+    public boolean spansGroups() {
+        return spansGroups;
+    }
+
+    @Override
+    public int loanMaxBytes() {
+        return loanMaxBytes;
     }
 
     public DebugAccess debugAccess() {

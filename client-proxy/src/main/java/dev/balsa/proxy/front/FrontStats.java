@@ -2,6 +2,7 @@ package dev.balsa.proxy.front;
 
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,6 +47,13 @@ public final class FrontStats {
 
     public long connectionsReceived() {
         return received.sum();
+    }
+
+    /** How long requests took from their arrival to their reply. */
+    public LatencyBuckets requestTimes() {
+        LatencyBuckets sum = new LatencyBuckets();
+        front.loops().forEach(loop -> sum.add(loop.stats().times()));
+        return sum;
     }
 
     /** Connections refused because of maxclients. */

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.front;
 
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.Arrays;
 
 /**
@@ -15,6 +16,7 @@ public final class LoopStats {
     public long protocolErrors;
     public long connectionsCut;
     long connectionsEvicted;
+    private final LatencyBuckets times = new LatencyBuckets();
     private long[] calls = {};
     private long[] nanos = {};
     private long[] rejected = {};
@@ -27,6 +29,7 @@ public final class LoopStats {
         commands++;
         calls[command]++;
         nanos[command] += duration;
+        times.recordAlone(duration);
         if (error) {
             failed[command]++;
         }
@@ -56,10 +59,16 @@ public final class LoopStats {
         protocolErrors = 0;
         connectionsCut = 0;
         connectionsEvicted = 0;
+        times.clear();
         calls = new long[0];
         nanos = new long[0];
         rejected = new long[0];
         failed = new long[0];
+    }
+
+    /** Of all requests from their arrival to their reply. */
+    LatencyBuckets times() {
+        return times;
     }
 
     /** This loop's part of one command's figures: calls, nanoseconds, rejected, failed. */

@@ -1,11 +1,13 @@
 package dev.balsa.proxy.front;
 
 import io.netty.channel.Channel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
@@ -32,6 +34,12 @@ public record Peer(long id, Channel channel, String address, String localAddress
     public static boolean isLocal(Channel channel) {
         SocketAddress from = channel.remoteAddress();
         return from instanceof InetSocketAddress inet ? inet.getAddress().isLoopbackAddress() : from != null;
+    }
+
+    /** Whether it has come by a socket in the file system. */
+    public boolean isOfSocketFile() {
+        SocketAddress at = channel.localAddress();
+        return at instanceof DomainSocketAddress || at instanceof UnixDomainSocketAddress;
     }
 
     /** Whether the connection is encrypted. */

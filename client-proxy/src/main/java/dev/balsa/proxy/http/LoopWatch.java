@@ -1,6 +1,6 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.figure.LatencyBuckets;
+import dev.balsa.proxy.latency.LatencyBuckets;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.Future;

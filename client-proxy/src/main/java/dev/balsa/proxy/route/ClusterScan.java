@@ -2,14 +2,15 @@ package dev.balsa.proxy.route;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.RequestBytes;
-import dev.balsa.proxy.backend.SlotMap;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One SCAN over several groups. A cursor names a slot and so a group; when a group has no more keys the next one is
- * asked within the same call, until there are as many keys as COUNT wants. So a small or empty cluster is scanned in
- * one call, and no call costs more than one page of each group. Owned by an event loop.
+ * One SCAN over several groups. A cursor names a slot and so a group: slots are gone through in their order, and
+ * whoever has the next ones is asked, within the same call until there are as many keys as COUNT wants. So a small or
+ * empty cluster is scanned in one call, no call costs more than one page of each group, and slots that move meanwhile
+ * are not missed. Owned by an event loop.
  */
 final class ClusterScan {
     /** A cursor's slot stands in its bits 46 to 33. */
@@ -25,7 +26,7 @@ final class ClusterScan {
     private final long wanted;
     private long found;
 
-    /** @param groups in the order of their first slots; at least one */
+    /** @param groups that are asked; at least one */
     ClusterScan(Router router, Pending whole, int[] groups, Args args) {
         this.router = router;
         this.whole = whole;
@@ -35,50 +36,73 @@ final class ClusterScan {
     }
 
     void start() {
-        long cursor = number(args, 1, 0);
-        if (cursor <= 0) {
-            ask(0, args);
+        goOn(Math.max(0, number(args, 1, 0)), true);
+    }
+
+    /** Asks whoever has the slots from this cursor on, or answers if nobody has any. */
+    private void goOn(long cursor, boolean first) {
+        int from = slotOf(cursor);
+        int slot = asked(from);
+        if (slot == Slots.COUNT) {
+            answer(0);
             return;
         }
-        int owner = router.slots().groupOf((int) (cursor >>> SLOT_SHIFT) & SLOT_MASK);
-        int position = 0;
-        while (position < groups.length && before(groups[position], owner)) {
-            position++;
+        int group = router.slots().groupOf(slot);
+        int end = slot;
+        while (end < Slots.COUNT && router.slots().groupOf(end) == group) {
+            end++;
         }
-        if (position == groups.length) {
-            // Its group has come to be led by another node, and none that comes after it is led here.
-            answer(0);
-        } else if (groups[position] == owner) {
-            ask(position, args);
-        } else {
-            next(position);
-        }
+        // What a client sent may be no cursor at all: the group complains.
+        ask(group, end, first && slot == from ? args : from(slot == from ? cursor : (long) slot << SLOT_SHIFT));
     }
 
-    private boolean before(int group, int owner) {
-        return router.slots().position(group) < router.slots().position(owner);
+    private static int slotOf(long cursor) {
+        return (int) (cursor >>> SLOT_SHIFT) & SLOT_MASK;
     }
 
-    /** Asks a group from its first slot on. */
-    private void next(int position) {
+    /** The first slot from this one on that is asked for. */
+    private int asked(int from) {
+        int slot = from;
+        while (slot < Slots.COUNT && !isAsked(router.slots().groupOf(slot))) {
+            slot++;
+        }
+        return slot;
+    }
+
+    private boolean isAsked(int group) {
+        for (int asked : groups) {
+            if (asked == group) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Args from(long cursor) {
         byte[][] words = new byte[args.count()][];
         for (int i = 0; i < words.length; i++) {
             words[i] = args.copy(i);
         }
-        words[1] = Long.toString(firstCursor(groups[position])).getBytes(StandardCharsets.US_ASCII);
-        ask(position, Args.of(words));
+        words[1] = Long.toString(cursor).getBytes(StandardCharsets.US_ASCII);
+        return Args.of(words);
     }
 
-    private void ask(int position, Args request) {
+    /** @param end the first slot behind those that the group is asked for */
+    private void ask(int group, int end, Args request) {
         new GroupRequests(router, whole) {
             @Override
-            void complete(byte[][] replies) {
-                page(position, replies[0]);
+            int groupAnew(Pending part) {
+                return router.slots().groupOf(slotOf(Math.max(0, number(request, 1, 0))));
             }
-        }.submit(whole.entry(), new int[] {groups[position]}, new Args[] {request});
+
+            @Override
+            void complete(byte[][] replies) {
+                page(end, replies[0]);
+            }
+        }.submit(whole.entry(), new int[] {group}, new Args[] {request});
     }
 
-    private void page(int position, byte[] reply) {
+    private void page(int end, byte[] reply) {
         int header = ReplyBytes.lineEnd(reply, 0);
         int text = ReplyBytes.lineEnd(reply, header);
         int rest = ReplyBytes.elementEnd(reply, header);
@@ -86,13 +110,16 @@ final class ClusterScan {
         found += ReplyBytes.number(reply, rest);
         int from = ReplyBytes.lineEnd(reply, rest);
         keys.raw(reply, from, reply.length - from);
-        cursor = cursor == 0 ? 0 : ownSlot(groups[position], cursor);
-        if (cursor != 0 || position + 1 == groups.length) {
+        if (cursor != 0 && slotOf(cursor) < end) {
             answer(cursor);
-        } else if (found < wanted) {
-            next(position + 1);
+            return;
+        }
+        int slot = asked(end);
+        long next = slot == Slots.COUNT ? 0 : (long) slot << SLOT_SHIFT;
+        if (next != 0 && found < wanted) {
+            goOn(next, false);
         } else {
-            answer(firstCursor(groups[position + 1]));
+            answer(next);
         }
     }
 
@@ -103,23 +130,6 @@ final class ClusterScan {
         out.array(found);
         out.raw(keys.array(), 0, keys.length());
         whole.reply(out.array(), 0, out.length());
-    }
-
-    private long firstCursor(int group) {
-        return (long) router.slots().nextSlot(group, 0) << SLOT_SHIFT;
-    }
-
-    /**
-     * The cursor moved on to the next slot that the group has, 0 if there is none: a group whose slots are in pieces
-     * scans across the gaps.
-     */
-    private long ownSlot(int group, long cursor) {
-        int slot = (int) (cursor >>> SLOT_SHIFT) & SLOT_MASK;
-        int own = router.slots().nextSlot(group, slot);
-        if (own == slot) {
-            return cursor;
-        }
-        return own == SlotMap.NONE ? 0 : (long) own << SLOT_SHIFT;
     }
 
     private static long count(Args args) {

@@ -7,8 +7,10 @@ import dev.balsa.proxy.backend.RequestBytes;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A keyless command over several groups: DBSIZE, KEYS, RANDOMKEY, SCAN, FLUSHDB, FLUSHALL,
- * scripts and functions. Owned by an event loop. */
+/**
+ * A keyless command over several groups: DBSIZE, KEYS, RANDOMKEY, SCAN, FLUSHDB, FLUSHALL, scripts and functions. Owned
+ * by an event loop.
+ */
 final class EveryGroup {
     private static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 

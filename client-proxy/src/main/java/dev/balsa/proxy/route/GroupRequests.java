@@ -96,6 +96,11 @@ abstract class GroupRequests implements ReplySink {
             return;
         }
         part.keepRefused(refusal, args);
+        if (refusal instanceof Refusal.Moving) {
+            var _ = whole.loop().schedule(() -> submit(part.target(groupAnew(part), SlotMap.NONE), part.resubmit()),
+                    delay, TimeUnit.MILLISECONDS);
+            return;
+        }
         var _ = whole.loop().schedule(() -> submit(part, part.resubmit()), delay, TimeUnit.MILLISECONDS);
     }
 
@@ -104,6 +109,11 @@ abstract class GroupRequests implements ReplySink {
         part.keepUnknown();
         failed = true;
         oneLess();
+    }
+
+    /** Where a part goes that its group does not serve any more. */
+    int groupAnew(Pending part) {
+        return part.group();
     }
 
     /** Whether a part's reply is the reply of the whole, whatever the others are. */

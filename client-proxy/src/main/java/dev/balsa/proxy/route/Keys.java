@@ -12,11 +12,14 @@ final class Keys {
     private int count;
     private final KeySink sink = this::add;
 
-    /** Finds the keys; none if the arguments do not fit the command, which whoever executes it complains of. */
+    /**
+     * Finds the keys; at most the first if the arguments do not fit the command, which whoever executes it complains
+     * of. PFMERGE with one key is such a one for Redis, and runs all the same.
+     */
     void find(CommandSpec spec, Args args) {
         count = 0;
         if (SpecTable.keys(spec, args, sink) < 0) {
-            count = 0;
+            count = Math.min(count, 1);
         }
     }
 

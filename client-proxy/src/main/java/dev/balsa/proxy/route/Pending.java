@@ -38,12 +38,16 @@ public final class Pending implements Request {
     private boolean keepsCopies;
     private boolean leavesNoTrace;
     private long script;
+    private long sender;
+    private long number;
 
     // Where it goes.
     private int group;
     private int slot;
     private boolean followerMayServe;
     private boolean followsWrite;
+
+    private boolean passedOn;
 
     private @Nullable Split split;
     private @Nullable Backend servedBy;
@@ -60,6 +64,7 @@ public final class Pending implements Request {
     private boolean begun;
     private boolean silent;
     private long startedNanos;
+    private @Nullable Runnable whenSent;
     private long deadlineNanos;
 
     /** Prepares a new request. */
@@ -74,6 +79,7 @@ public final class Pending implements Request {
         slot = SlotMap.NONE;
         followerMayServe = false;
         followsWrite = false;
+        passedOn = false;
         split = null;
         servedBy = null;
         waits = false;
@@ -84,6 +90,7 @@ public final class Pending implements Request {
         keepsCopies = false;
         leavesNoTrace = false;
         script = 0;
+        sender = 0;
         deadlineNanos = 0;
         state = State.SUBMITTED;
         return this;
@@ -110,6 +117,12 @@ public final class Pending implements Request {
         return this;
     }
 
+    /** As {@link #sender()} and {@link #number()} tell. */
+    public void numbered(long by, long as) {
+        sender = by;
+        number = as;
+    }
+
     /** The script that its group is taken to have, as its sender counts them; 0: none. */
     public Pending script(long key) {
         script = key;
@@ -125,6 +138,15 @@ public final class Pending implements Request {
         this.group = group;
         this.slot = slot;
         return this;
+    }
+
+    /** Its slot has moved: wherever its group is led, it is brought there. */
+    void passOn() {
+        passedOn = true;
+    }
+
+    boolean isPassedOn() {
+        return passedOn;
     }
 
     public Pending ordering(boolean followerMayServe, boolean followsWrite) {
@@ -186,6 +208,11 @@ public final class Pending implements Request {
             kept = EMPTY;
         }
         state = State.FREE;
+        Runnable listener = whenSent;
+        if (listener != null) {
+            whenSent = null;
+            listener.run();
+        }
     }
 
     public State state() {
@@ -217,8 +244,14 @@ public final class Pending implements Request {
         silent = value;
     }
 
+    @Override
     public long startedNanos() {
         return startedNanos;
+    }
+
+    @Override
+    public void whenSent(Runnable listener) {
+        whenSent = listener;
     }
 
     public void startedNanos(long nanos) {
@@ -324,6 +357,16 @@ public final class Pending implements Request {
     @Override
     public long origin() {
         return origin;
+    }
+
+    @Override
+    public long sender() {
+        return sender;
+    }
+
+    @Override
+    public long number() {
+        return number;
     }
 
     @Override

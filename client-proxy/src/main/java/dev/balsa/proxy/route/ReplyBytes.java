@@ -1,6 +1,9 @@
 package dev.balsa.proxy.route;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** The structure of a reply's bytes, as far as replies of several groups are put together. Stateless. */
 final class ReplyBytes {
@@ -37,5 +40,27 @@ final class ReplyBytes {
         }
         long length = number(reply, from);
         return length < 0 ? end : Math.toIntExact(end + length + 2);
+    }
+
+    /** The line of an error, without its minus. */
+    static String errorLine(byte[] reply) {
+        return new String(reply, 1, lineEnd(reply, 0) - 3, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Whether the reply at {@code from} says that the real one was too long to be kept. */
+    static boolean isLost(byte[] reply, int from) {
+        return reply[from] == '-' && new String(reply, from, 6, StandardCharsets.ISO_8859_1).equals("-LOST ");
+    }
+
+    /** The elements of an array of bulk strings. */
+    static List<byte[]> bulks(byte[] reply, int from) {
+        List<byte[]> bulks = new ArrayList<>();
+        int at = lineEnd(reply, from);
+        for (long left = number(reply, from); left > 0; left--) {
+            int end = elementEnd(reply, at);
+            bulks.add(Arrays.copyOfRange(reply, lineEnd(reply, at), end - 2));
+            at = end;
+        }
+        return bulks;
     }
 }

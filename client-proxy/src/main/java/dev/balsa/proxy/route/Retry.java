@@ -21,6 +21,16 @@ public final class Retry {
 
         /** How long a request waits while too much is in flight. */
         long busyWaitMillis();
+
+        /** Whether commands run whose keys belong to several groups. */
+        default boolean spansGroups() {
+            return false;
+        }
+
+        /** The most bytes of values that a group may lend to a command. */
+        default int loanMaxBytes() {
+            return 64 << 20;
+        }
     }
 
     public Retry(Limits limits) {
@@ -49,6 +59,7 @@ public final class Retry {
         return switch (refusal) {
             case Refusal.NotLeader _ -> "CLUSTERDOWN The cluster is down";
             case Refusal.Busy(String reason) -> "TRYAGAIN " + reason;
+            case Refusal.Moving moving -> moving.line();
             case Refusal.Unavailable(String line) -> line;
         };
     }

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -10,9 +11,14 @@ import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +29,7 @@ public final class Router {
     /** No keys: all groups, or the administration. */
     public static final int KEYLESS = -3;
 
-    private static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+    public static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
     /** No group has the slot. */
     public static final String NOT_SERVED = "CLUSTERDOWN Hash slot not served";
 
@@ -32,6 +38,8 @@ public final class Router {
     private final Backend admin;
     private final Supplier<CommandIndex> commands;
     private final Retry retry;
+    private final Retry.Limits limits;
+    private final Borrower borrower = new Borrower(this);
     private final Keys keys = new Keys();
     private final RespWriter error = new RespWriter(128);
     private final MultiKeySplitter splitter;
@@ -43,6 +51,7 @@ public final class Router {
         this.admin = admin;
         this.commands = commands;
         this.retry = new Retry(limits);
+        this.limits = limits;
         this.splitter = new MultiKeySplitter(keys);
     }
 
@@ -52,6 +61,10 @@ public final class Router {
 
     Retry retry() {
         return retry;
+    }
+
+    Retry.Limits limits() {
+        return limits;
     }
 
     CommandIndex commands() {
@@ -108,7 +121,8 @@ public final class Router {
         if (group == SlotMap.NONE) {
             return NOT_SERVED;
         }
-        boolean here = mode == Mode.PLAIN || view.leadsHere(group) || readOnly && entry.spec().isReadOnly();
+        boolean here = mode == Mode.PLAIN || view.leadsHere(group) || readOnly && entry.spec().isReadOnly()
+                || slot != SlotMap.NONE && view.passesOn(slot);
         if (here) {
             return "";
         }
@@ -149,7 +163,9 @@ public final class Router {
             return;
         }
         int group = pending.group();
-        Backend backend = group == SlotMap.NONE ? null : backendOf(group);
+        boolean passesOn = pending.isPassedOn()
+                || pending.sender() == 0 && pending.slot() != SlotMap.NONE && passesOn(pending.slot());
+        Backend backend = group == SlotMap.NONE ? null : passesOn ? view.backend(group) : backendOf(group);
         if (backend != null) {
             pending.servedBy(backend);
             backend.submit(pending, args);
@@ -161,13 +177,11 @@ public final class Router {
     }
 
     /** It was refused while its waiting was ended: it waits nowhere. */
-    private void answerUnblocked(Pending pending) {
+    void answerUnblocked(Pending pending) {
         if (pending.unblocked() == Request.Unblock.ERROR) {
             fail(pending, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
         } else {
-            error.reset();
-            error.protocol(pending.protocol()).nilArray();
-            pending.reply(error.array(), 0, error.length());
+            answerNil(pending);
         }
     }
 
@@ -195,7 +209,13 @@ public final class Router {
         switch (pending.entry().kind()) {
             // A cluster-aware client splits itself: it knows where the parts belong.
             case SPLIT -> fail(pending, CROSSSLOT);
-            case KEYED -> fail(pending, crossSlot(pending.entry(), args));
+            case KEYED -> {
+                if (spansGroups() && crossSlot(pending.entry(), args).equals(CROSSSLOT)) {
+                    borrow(pending, args, args);
+                } else {
+                    fail(pending, crossSlot(pending.entry(), args));
+                }
+            }
             case ANY_GROUP -> submit(pending.target(anyGroup(view.slots()), SlotMap.NONE), args);
             case ALL_GROUPS -> new EveryGroup(this, pending).start(groupsInView(), args);
             case ONLY_GROUP -> fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
@@ -205,6 +225,94 @@ public final class Router {
                 admin.submit(pending, args);
             }
         }
+    }
+
+    /** Whether commands run here whose keys belong to several groups. */
+    public boolean spansGroups() {
+        return mode == Mode.PLAIN && limits.spansGroups();
+    }
+
+    /**
+     * Runs a command whose keys belong to several groups.
+     *
+     * @param asked what names the keys; {@code sent}: what is to run
+     */
+    public void borrow(Pending pending, Args asked, Args sent) {
+        List<byte[]> names = new ArrayList<>();
+        new KeyNames().addTo(names, pending.entry(), asked);
+        List<byte[]> words = RequestBytes.words(sent);
+        // A script finds out by itself what it may do without memory, but not here.
+        boolean needsMemory = pending.spec().has(CommandFlag.DENYOOM) || pending.entry().runsScript();
+        AwaitedKeys.Wish wish = AwaitedKeys.Wish.of(pending.spec(), asked, names);
+        if (wish == null && pending.spec().mayWait(asked)) {
+            fail(pending, CROSSSLOT);
+            return;
+        }
+        borrow(pending, new WideCommand() {
+            @Override
+            public List<byte[]> keys() {
+                return names;
+            }
+
+            @Override
+            public List<byte[]> words(int home) {
+                return words;
+            }
+
+            @Override
+            public boolean needsMemory() {
+                return needsMemory;
+            }
+
+            @Override
+            public AwaitedKeys.@Nullable Wish wish() {
+                return wish;
+            }
+        });
+    }
+
+    /** The group that runs a command with these keys: the last of theirs. */
+    public int home(List<byte[]> names) {
+        SlotMap slots = view.slots();
+        return names.stream().mapToInt(key -> slots.groupOf(Slots.slot(key, 0, key.length))).max()
+                .orElse(slots.group(0));
+    }
+
+    /** As {@link #home(List)}, for the keys of a request. */
+    public int home(CommandEntry entry, Args args) {
+        List<byte[]> names = new ArrayList<>();
+        new KeyNames().addTo(names, entry, args);
+        return home(names);
+    }
+
+    /** A request that has keys only, cut into one for each group. */
+    public SortedMap<Integer, Args> parts(Args args) {
+        TreeMap<Integer, Args> parts = new TreeMap<>();
+        for (int i = 1; i < args.count(); i++) {
+            int group = view.slots().groupOf(Slots.slot(args, i));
+            Args part = parts.get(group);
+            if (part == null) {
+                part = new Args();
+                part.reset(args.array());
+                part.add(args.offset(0), args.length(0));
+                parts.put(group, part);
+            }
+            part.add(args.offset(i), args.length(i));
+        }
+        parts.replaceAll((_, part) -> RequestBytes.copy(part));
+        return parts;
+    }
+
+    /** Runs a command whose keys belong to several groups. */
+    public void borrow(Pending pending, WideCommand command) {
+        new BorrowedKeys(this, borrower, pending, command).start();
+    }
+
+    /** Answers that nothing has run, because a watched key has changed. */
+    void answerNil(Pending pending) {
+        error.reset();
+        error.protocol(pending.protocol()).nilArray();
+        pending.reply(error.array(), 0, error.length());
     }
 
     private String crossSlot(CommandEntry entry, Args args) {
@@ -243,11 +351,36 @@ public final class Router {
                 }
                 moved(pending, leader.isEmpty() ? view.leaderAddress(pending.group()) : leader, args);
             }
-            case Refusal.Busy _ -> {
+            case Refusal.Busy _, Refusal.Moving _ -> {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Whether a group that a slot is about to leave is still the one to ask, as far as is known. */
+    public boolean isServedBy(int group, Refusal.Moving moving) {
+        return view.slots().groupOf(moving.slot()) == group;
+    }
+
+    private boolean passesOn(int of) {
+        return mode == Mode.CLUSTER && view.passesOn(of);
+    }
+
+    /**
+     * A group does not hold a slot that a request needs: finds out anew where it goes. As {@link #groupOf}; below 0 the
+     * request is for several groups by now.
+     */
+    public int groupAnew(Pending pending, Args args, Refusal.Moving why) {
+        CommandEntry entry = args.count() > 1 && args.is(0, "BALSA") ? commands().find(args) : pending.entry();
+        int group = entry == null ? KEYLESS : groupOf(entry, args);
+        if (group == KEYLESS && (entry == null || entry.kind() != CommandEntry.Kind.ALL_GROUPS)) {
+            // A transaction, say, whose keys are not seen here.
+            group = view.slots().groupOf(why.slot());
+            slot = why.slot();
+        }
+        pending.target(group, slot).passOn();
+        return group;
     }
 
     /** Milliseconds until a refused request may be submitted again, or -1: it is time to {@link #giveUp}. */

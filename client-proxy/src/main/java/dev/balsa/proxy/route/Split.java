@@ -77,24 +77,15 @@ public final class Split implements ReplySink {
             Pending part = new Pending().begin(this, answered.loop(), answered.entry());
             part.session(answered.database(), answered.protocol(), answered.clientId());
             part.origin(answered.origin()).reading(answered.keepsCopies(), answered.leavesNoTrace());
+            part.startedNanos(answered.startedNanos());
             parts[i] = part.target(groups[i], SlotMap.NONE);
         }
-    }
-
-    /** The first part that waits to be submitted again, null = none does. */
-    public @Nullable Pending firstRefused() {
-        for (Pending part : parts) {
-            if (part.state() == Pending.State.REFUSED) {
-                return part;
-            }
-        }
-        return null;
     }
 
     /** Whether the part of a group has a reply. */
     public boolean isExecuted(int group) {
         for (Pending part : parts) {
-            if (part.group() == group && part.state() == Pending.State.REPLIED) {
+            if (part.isExecuted(group)) {
                 return true;
             }
         }

@@ -25,7 +25,6 @@ import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptCalls;
 import dev.balsa.proxy.script.ScriptReplies;
-import dev.balsa.proxy.script.ScriptRights;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,7 +53,6 @@ public final class Transactions implements ReplySink {
     private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
     private static final String BUSY =
             "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
-    private static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
     /** What EXEC says of each command beside the command, and more. */
     private static final int EACH_BYTES = 64;
     /** All of it becomes one array. */
@@ -72,22 +70,14 @@ public final class Transactions implements ReplySink {
     private final List<Long> scripts = new ArrayList<>();
     private final WatchedKeys watched = new WatchedKeys();
     private boolean aborted;
+    /** Whether its keys belong to several groups. */
+    private boolean wide;
     private boolean closed;
     private int database;
     private int group = SlotMap.NONE;
     private int slot = SlotMap.NONE;
     private long queuedBytes;
     private Awaited awaited = Awaited.NOTHING;
-
-    /**
-     * @param own whether the connection answers it itself
-     * @param denied the error that is its reply; empty: it runs
-     */
-    private record Queued(CommandEntry entry, Args args, int database, boolean own, String denied) {
-        Queued deny(String line) {
-            return new Queued(entry, args, database, true, line);
-        }
-    }
 
     public Transactions(Caller client, Requests requests, ScriptCalls calls, Router router) {
         this.client = client;
@@ -249,7 +239,8 @@ public final class Transactions implements ReplySink {
                     + " is not supported inside a transaction";
         }
         if (found == Router.SEVERAL || others(found)) {
-            return CROSSSLOT;
+            wide = true;
+            return router.spansGroups() ? "" : Router.CROSSSLOT;
         }
         String elsewhere = router.servedElsewhere(entry, found, session.readOnly());
         if (elsewhere.isEmpty()) {
@@ -260,7 +251,7 @@ public final class Transactions implements ReplySink {
     }
 
     private boolean others(int found) {
-        return group != SlotMap.NONE && group != found || watched.group() != SlotMap.NONE && watched.group() != found;
+        return group != SlotMap.NONE && group != found || watched.groups().stream().anyMatch(other -> other != found);
     }
 
     // -- EXEC ---------------------------------------------------------------------------------------------------
@@ -279,6 +270,9 @@ public final class Transactions implements ReplySink {
             return false;
         }
         denyAgain();
+        if (wide || watched.groups().size() > 1) {
+            return execWide();
+        }
         int to = group == SlotMap.NONE ? watched.group() : group;
         boolean woven = queue.stream().anyMatch(Queued::own);
         if (to == SlotMap.NONE) {
@@ -315,13 +309,45 @@ public final class Transactions implements ReplySink {
         return true;
     }
 
+    /** Its keys belong to several groups. */
+    private boolean execWide() {
+        CommandEntry inner = client.front().commands().find("balsa|exec");
+        if (inner == null || client.outbox().unanswered() > 0 || requests.pauses(inner)) {
+            return false;
+        }
+        List<byte[]> keys = new ArrayList<>();
+        KeyNames names = new KeyNames();
+        queue.stream().filter(one -> !one.own()).forEach(one -> names.addTo(keys, one.entry(), one.args()));
+        RequestBuilder words = new RequestBuilder();
+        boolean needsMemory = Queued.append(queue, session.account().user(), words);
+        WideTransaction whole = new WideTransaction(keys, words.request(), needsMemory, watched, this::tell);
+        int home = router.home(whole.keys());
+        for (Queued one : queue) {
+            if (one.entry().runsScript() && !calls.mayGo(one.entry(), one.args(), home)) {
+                return false;
+            }
+            scripts.add(calls.takeSent());
+        }
+        boolean woven = queue.stream().anyMatch(Queued::own);
+        awaited = woven ? Awaited.REPLIES : Awaited.NOTHING;
+        session.inTransaction(false);
+        Pending pending = requests.exec(inner, sink());
+        tellMonitors();
+        watched.clear();
+        if (!woven) {
+            forget();
+        }
+        router.borrow(pending, whole);
+        return true;
+    }
+
     private ReplySink sink() {
         return scripts.isEmpty() ? this : new ScriptReplies(this, scripts, client.loop().scripts());
     }
 
     private void tellMonitors() {
         if (!client.front().monitors().none()) {
-            queue.forEach(one -> client.front().monitors().tell(client, one.entry, one.args, one.database));
+            queue.forEach(one -> client.front().monitors().tell(client, one.entry(), one.args(), one.database()));
         }
     }
 
@@ -342,20 +368,10 @@ public final class Transactions implements ReplySink {
     /** The queue as one command for the group. */
     private Args toOne() {
         RequestBuilder words = new RequestBuilder();
-        boolean reads = watched.isEmpty();
-        boolean denied = false;
-        watched.appendTo(words);
-        for (Queued one : queue) {
-            if (one.own()) {
-                continue;
-            }
-            reads &= one.entry().spec().isReadOnly();
-            denied |= one.entry().spec().has(CommandFlag.DENYOOM);
-            words.add(Integer.toString(one.database()));
-            Args sent = ScriptRights.along(session.account().user(), one.entry(), one.args());
-            words.add(Integer.toString(sent.count()));
-            words.addAll(sent);
-        }
+        boolean reads = watched.isEmpty()
+                && queue.stream().allMatch(one -> one.own() || one.entry().spec().isReadOnly());
+        watched.appendTo(words, watched.group());
+        boolean denied = Queued.append(queue, session.account().user(), words);
         return words.request("BALSA", reads ? "EXECREAD" : denied ? "EXEC" : "EXECFREE");
     }
 
@@ -432,9 +448,15 @@ public final class Transactions implements ReplySink {
             return false;
         }
         int found = router.groupInTransaction(entry, args);
-        if (found < 0 || others(found) || !watched.hasRoomFor(args.count())) {
+        boolean apart = found < 0 || others(found);
+        if (found == SlotMap.NONE || apart && !router.spansGroups() || !watched.hasRoomFor(args.count())) {
             refuse(entry, found == SlotMap.NONE ? Router.NOT_SERVED
-                    : found < 0 || others(found) ? CROSSSLOT : "ERR too many keys are watched");
+                    : apart && !router.spansGroups() ? Router.CROSSSLOT : "ERR too many keys are watched");
+            return true;
+        }
+        if (found < 0) {
+            awaited = Awaited.WATCHED;
+            watched.askEach(router, requests.exec(entry, this), client.front().commands(), router.parts(args));
             return true;
         }
         Args inner = watched.ask(session.database(), args, found);
@@ -451,9 +473,7 @@ public final class Transactions implements ReplySink {
     }
 
     private void unwatch() {
-        if (!watched.isEmpty()) {
-            tell(watched.release(), watched.group());
-        }
+        watched.groups().forEach(each -> tell(watched.release(each), each));
         watched.clear();
     }
 
@@ -525,8 +545,6 @@ public final class Transactions implements ReplySink {
         }
         if (was == Awaited.REPLIES) {
             forget();
-        } else {
-            watched.answered();
         }
         return reply.copy();
     }
@@ -553,6 +571,7 @@ public final class Transactions implements ReplySink {
         scripts.clear();
         queuedBytes = 0;
         aborted = false;
+        wide = false;
         group = SlotMap.NONE;
         slot = SlotMap.NONE;
     }

@@ -1,30 +1,41 @@
 package dev.balsa.proxy.transaction;
 
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.route.GroupCall;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a client watches, all of one group, each with the id of the mark that the group has put on it. Owned by
- * the connection's loop.
+ * The keys that a client watches, each with its group and the id of the mark that the group has put on it. Owned by the
+ * connection's loop.
  */
 final class WatchedKeys {
     private static final int MAX = 65_536;
 
     private final List<Mark> marks = new ArrayList<>();
     private List<Mark> asked = List.of();
-    private int group = SlotMap.NONE;
 
     /** A key with the id of its mark; 0: it has none yet. */
     private static final class Mark {
+        private final int group;
         private final int database;
         private final byte[] key;
         private final long id;
 
-        Mark(int database, byte[] key, long id) {
+        Mark(int group, int database, byte[] key, long id) {
+            this.group = group;
             this.database = database;
             this.key = key;
             this.id = id;
@@ -35,9 +46,19 @@ final class WatchedKeys {
         }
     }
 
-    /** Whose keys they are, {@link SlotMap#NONE} if there are none. */
+    /** Whose keys they are, the first one's if they belong to several; {@link SlotMap#NONE} if there are none. */
     int group() {
-        return group;
+        return marks.isEmpty() ? SlotMap.NONE : marks.getFirst().group;
+    }
+
+    /** The groups of all. */
+    SortedSet<Integer> groups() {
+        return marks.stream().map(mark -> mark.group).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Their names. */
+    List<byte[]> names() {
+        return marks.stream().map(mark -> mark.key).toList();
     }
 
     boolean isEmpty() {
@@ -55,57 +76,73 @@ final class WatchedKeys {
             byte[] key = watch.copy(i);
             if (marks.stream().noneMatch(one -> one.isOf(database, key))
                     && wanted.stream().noneMatch(one -> one.isOf(database, key))) {
-                wanted.add(new Mark(database, key, 0));
+                wanted.add(new Mark(ofGroup, database, key, 0));
             }
         }
         if (wanted.isEmpty()) {
             return null;
         }
         asked = wanted;
-        group = ofGroup;
         RequestBuilder words = new RequestBuilder();
         wanted.forEach(one -> words.add(one.key));
         return words.request("BALSA", "WATCH");
+    }
+
+    /** Asks groups one after the other to mark the keys of WATCH, which is {@code whole}; {@code parts}: by group. */
+    void askEach(Router router, Pending whole, CommandIndex commands, SortedMap<Integer, Args> parts) {
+        if (parts.isEmpty()) {
+            byte[] ok = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+            whole.reply(ok, 0, ok.length);
+            return;
+        }
+        int next = parts.firstKey();
+        Args keys = parts.remove(next);
+        Args request = keys == null ? null : ask(whole.database(), keys, next);
+        CommandEntry entry = request == null ? null : commands.find(request);
+        if (request == null || entry == null) {
+            askEach(router, whole, commands, parts);
+            return;
+        }
+        GroupCall.send(router, whole, next, entry, request, reply -> {
+            marked(new String(reply, StandardCharsets.US_ASCII).split("\r\n"));
+            askEach(router, whole, commands, parts);
+        });
     }
 
     /** The group has marked what it was asked to; {@code lines} are those of an array of ids, one for each key. */
     void marked(String[] lines) {
         for (int i = 0; i < asked.size(); i++) {
             Mark one = asked.get(i);
-            marks.add(new Mark(one.database, one.key, Long.parseLong(lines[i + 1].substring(1))));
+            marks.add(new Mark(one.group, one.database, one.key, Long.parseLong(lines[i + 1].substring(1))));
         }
         asked = List.of();
     }
 
-    /** The group has answered, perhaps with an error: without a mark no key of it is watched. */
-    void answered() {
-        group = marks.isEmpty() ? SlotMap.NONE : group;
+    /** Appends the number of those of a group, and each with its mark. */
+    void appendTo(RequestBuilder words, int group) {
+        words.add(Long.toString(marks.stream().filter(mark -> mark.group == group).count()));
+        appendMarks(words, group);
     }
 
-    /** Appends their number, and each with its mark. */
-    void appendTo(RequestBuilder words) {
-        words.add(Integer.toString(marks.size()));
-        appendMarks(words);
-    }
-
-    private void appendMarks(RequestBuilder words) {
+    private void appendMarks(RequestBuilder words, int group) {
         for (Mark mark : marks) {
-            words.add(Integer.toString(mark.database));
-            words.add(mark.key);
-            words.add(Long.toString(mark.id));
+            if (mark.group == group) {
+                words.add(Integer.toString(mark.database));
+                words.add(mark.key);
+                words.add(Long.toString(mark.id));
+            }
         }
     }
 
-    /** What has the group take its marks away. */
-    Args release() {
+    /** What has a group take its marks away. */
+    Args release(int group) {
         RequestBuilder words = new RequestBuilder();
-        appendMarks(words);
+        appendMarks(words, group);
         return words.request("BALSA", "UNWATCH");
     }
 
     /** Nothing is watched any more. */
     void clear() {
         marks.clear();
-        group = SlotMap.NONE;
     }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.proxy.upstream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
@@ -15,14 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code BALSA AT <node | *> <command...>}: what nodes say of themselves, from any process of the cluster, over the
- * links that are there. Whoever serves the client has looked whether he may run both commands. Stateless.
+ * links that are there. Whoever serves the client has looked whether he may run both commands. What many people look at
+ * again and again is asked once for all who want to know within a second. Thread-safe.
  */
 public final class AtNodes {
     private static final String ALL = "*";
+    private static final int SHARED_MILLIS = 1_000;
     /** Whoever looks at a cluster must not wait for the node that is the reason to look. */
     private static final int ANSWER_MILLIS = 2_500;
 
-    private AtNodes() {}
+    private final Upstreams upstreams;
+    private final SharedReplies shared =
+            new SharedReplies(CompletableFuture.delayedExecutor(SHARED_MILLIS, TimeUnit.MILLISECONDS));
+
+    public AtNodes(Upstreams upstreams) {
+        this.upstreams = upstreams;
+    }
 
     /**
      * Answers a request, from any thread.
@@ -30,25 +40,33 @@ public final class AtNodes {
      * @param args stay as they are
      * @param map says which nodes there are
      */
-    public static void answer(Request request, Args args, Upstreams upstreams, ClusterMap map, CommandIndex commands) {
+    public void answer(Request request, Args args, ClusterMap map, CommandIndex commands) {
         Args inner = GroupEnvelope.inner(args);
         String wanted = args.text(2);
         List<ClusterMap.Node> nodes = map.nodes().stream().filter(node -> isMeant(node, wanted)).toList();
-        String problem = problem(commands.find(inner), nodes, wanted);
+        CommandEntry entry = commands.find(inner);
+        String problem = problem(entry, nodes, wanted);
         if (!problem.isEmpty()) {
             reply(request, error(problem));
-            return;
+        } else if (wanted.equals(ALL) && entry != null && isLookedAt(entry.name())) {
+            String words = new String(inner.array(), inner.start(), inner.end() - inner.start(), ISO_8859_1);
+            var _ = shared.get(request.protocol() + words, () -> ask(request, inner, nodes, true))
+                    .thenAccept(said -> reply(request, said));
+        } else {
+            var _ = ask(request, inner, nodes, wanted.equals(ALL)).thenAccept(said -> reply(request, said));
         }
+    }
+
+    private CompletableFuture<byte[]> ask(Request request, Args inner, List<ClusterMap.Node> nodes, boolean all) {
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
         for (ClusterMap.Node node : nodes) {
             String late = "ERR " + address(node) + " has not answered for " + ANSWER_MILLIS + " ms";
-            answers.add(upstreams.command(request.loop(), node.clusterAddress(), inner,
-                            request.protocol())
+            answers.add(upstreams.command(request.loop(), node.clusterAddress(), inner, request.protocol())
                     .completeOnTimeout(error(late), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .exceptionally(_ -> error("ERR " + address(node) + " cannot be reached")));
         }
-        var _ = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenRun(() ->
-                reply(request, wanted.equals(ALL) ? all(request, nodes, answers) : answers.getFirst().join()));
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenApply(_ ->
+                all ? all(request.protocol(), nodes, answers) : answers.getFirst().join());
     }
 
     private static boolean isMeant(ClusterMap.Node node, String wanted) {
@@ -74,7 +92,8 @@ public final class AtNodes {
     private static boolean isAboutNode(String name) {
         return switch (name) {
             case "info", "role", "time", "lastsave", "bgsave", "client|list", "client|kill", "acl|log", "config|get",
-                    "balsa|digest", "balsa|events", "balsa|history", "balsa|status", "memory|stats", "memory|doctor",
+                    "balsa|backup", "balsa|backups", "balsa|digest", "balsa|events", "balsa|history", "balsa|keys",
+                    "balsa|slow", "balsa|status", "memory|stats", "memory|doctor",
                     "slowlog|get", "slowlog|len", "slowlog|reset", "latency|doctor", "latency|histogram",
                     "latency|history", "latency|latest", "latency|reset" ->
                 true;
@@ -82,8 +101,16 @@ public final class AtNodes {
         };
     }
 
-    private static byte[] all(Request request, List<ClusterMap.Node> nodes, List<CompletableFuture<byte[]>> answers) {
-        RespWriter out = new RespWriter(1024).protocol(request.protocol());
+    /** What consoles, {@code balsa top} and {@code balsa status --watch} ask for again and again. */
+    private static boolean isLookedAt(String name) {
+        return switch (name) {
+            case "balsa|backups", "balsa|events", "balsa|history", "balsa|keys", "balsa|slow", "balsa|status" -> true;
+            default -> false;
+        };
+    }
+
+    private static byte[] all(int protocol, List<ClusterMap.Node> nodes, List<CompletableFuture<byte[]>> answers) {
+        RespWriter out = new RespWriter(1024).protocol(protocol);
         out.map(nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             byte[] answer = answers.get(i).join();

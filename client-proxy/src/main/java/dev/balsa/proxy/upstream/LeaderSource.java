@@ -5,6 +5,11 @@ public interface LeaderSource {
     /** Cluster address {@code host:port} of the group's leader, empty if none is known. Called for every request. */
     String leaderAddress(int group);
 
+    /** Whether this process leads the group itself. */
+    default boolean leadsHere(int group) {
+        return false;
+    }
+
     /** A node answered MOVED: {@code address} leads the group, it says. */
     void moved(int group, String address);
 

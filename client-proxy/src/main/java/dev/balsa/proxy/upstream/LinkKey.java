@@ -5,8 +5,11 @@ package dev.balsa.proxy.upstream;
  *
  * @param address of the node, {@code host:port}
  * @param protocol 2 or 3
+ * @param group whose writes it numbers; {@link #NO_GROUP}: it is for all, and numbers none
  */
-record LinkKey(String address, int database, int protocol, Lane lane) {
+record LinkKey(String address, int database, int protocol, Lane lane, int group) {
+    static final int NO_GROUP = -1;
+
     /** Links of their own keep what may be fast from waiting behind what is slow. */
     enum Lane {
         /** Writes, and reads that come after a write of the same client. */
@@ -17,6 +20,8 @@ record LinkKey(String address, int database, int protocol, Lane lane) {
         BLOCKING,
         /** Administration on behalf of clients; may take long. */
         ADMIN,
+        /** Questions to groups what became of writes; they wait for the log. */
+        RESUMING,
         /** Questions of this process itself, and PING: always answered soon by a node that lives. */
         CONTROL
     }

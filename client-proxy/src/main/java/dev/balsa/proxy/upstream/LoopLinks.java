@@ -3,6 +3,7 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -29,12 +30,18 @@ final class LoopLinks {
     private final Map<String, Long> pinged = new HashMap<>();
     private final Map<String, Long> failing = new HashMap<>();
     private final BlockingLinks blocking;
+    private final Upstreams upstreams;
+    private final Resumptions resumptions;
+    /** Where the writes of each group go that are numbered. */
+    private final Map<Integer, String> writersAt = new HashMap<>();
     private @Nullable NodeLink last;
 
-    LoopLinks(EventLoop loop, UpstreamSettings settings, LeaderSource leaders) {
+    LoopLinks(EventLoop loop, UpstreamSettings settings, LeaderSource leaders, Upstreams upstreams) {
         this.loop = loop;
         this.settings = settings;
         this.leaders = leaders;
+        this.upstreams = upstreams;
+        resumptions = new Resumptions(loop, upstreams, leaders, this);
         blocking = new BlockingLinks(loop, settings, leaders, this);
         watching = loop.scheduleWithFixedDelay(this::watch, settings.pingMillis(), settings.pingMillis(),
                 TimeUnit.MILLISECONDS);
@@ -43,6 +50,11 @@ final class LoopLinks {
     void submit(String address, Request request, Args args, int group) {
         boolean ordered = !request.spec().isReadOnly() || request.followsWrite();
         boolean keyless = request.spec().firstKey() == 0 && request.spec().keySpecs().isEmpty();
+        int numbered = ordered ? numbered(request, group) : LinkKey.NO_GROUP;
+        if (numbered != LinkKey.NO_GROUP && mustWait(address, group)) {
+            request.notExecuted(new Refusal.NotLeader(""), args);
+            return;
+        }
         if (request.spec().mayWait(args)) {
             request.waits();
             blocking.submit(address, request, args, group, false);
@@ -52,8 +64,40 @@ final class LoopLinks {
             blocking.submit(address, request, args, group, keyless);
             return;
         }
-        link(address, request.database(), request.protocol(), ordered ? Lane.WRITES : Lane.READS)
+        link(address, request.database(), request.protocol(), ordered ? Lane.WRITES : Lane.READS, numbered)
                 .submit(request, args, group, keyless);
+    }
+
+    /** The group of a link that numbers writes, for a request that needs one. */
+    int numbered(Request request, int group) {
+        return upstreams.resumeMillis() > 0 && group >= 0 && (!request.spec().isReadOnly() || request.followsWrite())
+                ? group : LinkKey.NO_GROUP;
+    }
+
+    /** Whether writes of the group are under way elsewhere, or nobody knows yet what became of them. */
+    private boolean mustWait(String address, int group) {
+        if (!address.equals(writersAt.get(group))) {
+            writersAt.put(group, address);
+            leave(group, address);
+        }
+        if (leaders.leadsHere(group)) {
+            upstreams.leave(group);
+            return true;
+        }
+        return resumptions.areUnderWay(group);
+    }
+
+    /** Another node leads the group: its writes are not sent to others any more. */
+    void leave(int group, String leader) {
+        for (NodeLink link : all()) {
+            if (link.key().group() == group && !link.key().address().equals(leader)) {
+                link.leave();
+            }
+        }
+    }
+
+    Resumptions resumptions() {
+        return resumptions;
     }
 
     /** The links of requests that wait. */
@@ -70,20 +114,20 @@ final class LoopLinks {
 
     CompletableFuture<byte[]> ask(String address, Args args, int protocol, Lane lane) {
         ControlCall call = new ControlCall(loop, protocol);
-        link(address, 0, protocol, lane).submit(call, args, -1, false);
+        link(address, 0, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
         return call.answer();
     }
 
-    private NodeLink link(String address, int database, int protocol, Lane lane) {
+    private NodeLink link(String address, int database, int protocol, Lane lane, int group) {
         NodeLink recent = last;
         if (recent != null) {
             LinkKey key = recent.key();
             if (key.lane() == lane && key.database() == database && key.protocol() == protocol
-                    && key.address().equals(address)) {
+                    && key.group() == group && key.address().equals(address)) {
                 return recent;
             }
         }
-        LinkKey key = new LinkKey(address, database, protocol, lane);
+        LinkKey key = new LinkKey(address, database, protocol, lane, group);
         NodeLink link = links.computeIfAbsent(key, this::connect);
         last = link;
         return link;
@@ -96,7 +140,7 @@ final class LoopLinks {
                 return link;
             }
         }
-        NodeLink link = new NodeLink(key, settings, leaders, loop);
+        NodeLink link = new NodeLink(key, settings, leaders, loop, resumptions);
         if (key.lane() == Lane.READS) {
             link.successor(this::another);
         }
@@ -110,7 +154,7 @@ final class LoopLinks {
         last = null;
         ofLongReplies.removeIf(NodeLink::isClosed);
         ofLongReplies.add(taken);
-        return link(key.address(), key.database(), key.protocol(), key.lane());
+        return link(key.address(), key.database(), key.protocol(), key.lane(), key.group());
     }
 
     /** Asks nodes that owe replies whether they live; gives up those that do not answer, and links that nobody uses. */
@@ -126,6 +170,9 @@ final class LoopLinks {
                 link.close("idle");
             } else if (link.hasInFlight() && !owing.contains(link.key().address())) {
                 owing.add(link.key().address());
+            }
+            if (link.key().group() != LinkKey.NO_GROUP && link.isLedElsewhere()) {
+                link.leave();
             }
         }
         for (String address : owing) {
@@ -190,6 +237,7 @@ final class LoopLinks {
 
     void closeAll() {
         watching.cancel(false);
+        resumptions.close();
         for (NodeLink link : all()) {
             link.close("closing");
         }

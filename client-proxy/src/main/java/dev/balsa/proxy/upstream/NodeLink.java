@@ -3,7 +3,6 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.FrontWords;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
@@ -26,6 +25,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A pipelined connection to a node's cluster port. Requests are kept until they are answered, so that a refused or
@@ -56,6 +56,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<InFlight> free = new ArrayDeque<>();
     private final RespReplyDecoder replyDecoder = new RespReplyDecoder();
     private final Runnable flush = this::flush;
+    private final WriteNumbers numbers;
     private final LongReply longReply = new LongReply(this::readOn, this::unwanted);
 
     private State state = State.IDLE;
@@ -77,7 +78,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** Whether replies will come for requests that went to another link. */
     private boolean owesReplies;
 
-    NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop) {
+    NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop, Resumptions resumptions) {
+        this.numbers = new WriteNumbers(key, resumptions);
         this.key = key;
         this.settings = settings;
         this.leaders = leaders;
@@ -115,6 +117,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (requests.size() >= settings.inFlightMaxBytes()) {
             request.notExecuted(new Refusal.Busy("Too many requests are in flight to " + key.address()), args);
             return;
+        }
+        if (numbers.areToBeAskedForAgain()) {
+            if (!inFlight.isEmpty()) {
+                request.notExecuted(new Refusal.Busy("The link begins anew"), args);
+                return;
+            }
+            close("the group may resume writes by now");
         }
         if (state == State.IDLE && !connect()) {
             refuse(request, group, args);
@@ -224,32 +233,15 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             return;
         }
         state = State.GREETING;
-        RespWriter hello = new RespWriter(128);
-        greetings = 0;
-        if (key.protocol() == 3) {
-            greet(hello, "HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
-        } else {
-            greet(hello, "AUTH", LinkSecret.USER, settings.proof());
-        }
-        if (key.database() != 0) {
-            greet(hello, "SELECT", Integer.toString(key.database()));
-        }
-        greet(hello, "CLIENT", "SETINFO", "LIB-NAME", FrontWords.LIBRARY);
-        greet(hello, key.lane() == Lane.BLOCKING ? new String[] {"CLIENT", "ID"} : new String[] {"PING"});
+        Greeting greeting = new Greeting(key, settings, numbers);
+        greetings = greeting.replies();
+        RespWriter hello = greeting.text();
         ByteBuf out = ctx.alloc().ioBuffer(hello.length()).writeBytes(hello.array(), 0, hello.length());
         var _ = ctx.writeAndFlush(out, ctx.voidPromise());
     }
 
     private boolean isCurrent(ChannelHandlerContext ctx) {
         return Objects.equals(ctx.channel(), channel);
-    }
-
-    private void greet(RespWriter hello, String... words) {
-        hello.array(words.length);
-        for (String word : words) {
-            hello.bulk(word);
-        }
-        greetings++;
     }
 
     // -- replies ------------------------------------------------------------------------------------------------
@@ -364,16 +356,23 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     private void greeted(byte[] array, int from, int length) {
-        if (array[from] == '-') {
-            String error = new String(array, from, length - 2, StandardCharsets.ISO_8859_1);
-            log.warn("{} refuses the connection: {}", key.address(), error);
+        boolean wantsNumbers = numbers.areWanted() && greetings == 1;
+        String error = array[from] == '-' ? errorLine(array, from, length) : "";
+        if (!error.isEmpty() && (!wantsNumbers || refusal(key.group(), error) != null)) {
+            log.atLevel(wantsNumbers ? Level.DEBUG : Level.WARN)
+                    .log("{} refuses the connection: {}", key.address(), error);
+            // The node is there; what it waits for may take no time.
+            backoffMillis = wantsNumbers ? 0 : backoffMillis;
             lost(attempt, error);
             return;
         }
+        if (wantsNumbers) {
+            numbers.begin(error.isEmpty());
+        }
+        if (array[from] == ':') {
+            clientId = Long.parseLong(new String(array, from + 1, length - 3, StandardCharsets.US_ASCII));
+        }
         if (--greetings == 0) {
-            if (array[from] == ':') {
-                clientId = Long.parseLong(new String(array, from + 1, length - 3, StandardCharsets.US_ASCII));
-            }
             state = State.READY;
             refusalTold = false;
             backoffMillis = 0;
@@ -384,8 +383,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private void answer(InFlight entry, byte[] bytes, int from, int length) {
         Request request = entry.request();
         boolean whole = requests.isSent(entry);
-        onEmpty.accept(this, request);
         String error = bytes[from] == '-' && !entry.begun ? errorLine(bytes, from, length) : "";
+        if (numbers.count() && error.equals(FrontWords.UNKNOWN)) {
+            inFlight.addFirst(entry);
+            lost(attempt, "it leads no longer");
+            return;
+        }
+        numbers.answered();
+        onEmpty.accept(this, request);
         if (error.equals(FrontWords.UNKNOWN)) {
             requests.remove(entry);
             recycle(entry);
@@ -426,7 +431,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             leaders.suspect(group, key.address());
             return new Refusal.NotLeader("");
         }
-        return line.startsWith("TRYAGAIN ") ? new Refusal.Busy(line.substring("TRYAGAIN ".length())) : null;
+        Refusal moving = Refusal.Moving.of(line);
+        return moving != null || !line.startsWith("TRYAGAIN ") ? moving
+                : new Refusal.Busy(line.substring("TRYAGAIN ".length()));
     }
 
     private void recycle(InFlight entry) {
@@ -491,6 +498,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (old != null) {
             var _ = old.close();
         }
+        Resumptions.Resumption resumption = numbers.lost(key.address() + ": " + reason);
         // What is submitted while the others are told is still to be sent.
         long sent = requests.sendNoMore();
         for (int left = inFlight.size(); left > 0; left--) {
@@ -501,7 +509,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             boolean lostForGood = !request.spec().isReadOnly() || key.lane() == Lane.BLOCKING || entry.begun;
             boolean unknown = entry.end <= sent && lostForGood;
             onEmpty.accept(this, request);
-            if (unknown) {
+            if (resumption.takes(request, unknown && group >= 0)) {
+                resumption.add(request, requests.giveBack(entry));
+                recycle(entry);
+            } else if (unknown) {
                 requests.remove(entry);
                 recycle(entry);
                 if (group >= 0) {
@@ -513,6 +524,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 recycle(entry);
                 refuse(request, group, args);
             }
+        }
+        resumption.begin();
+    }
+
+    /** Another node leads the group whose writes it numbers: that one knows what becomes of those under way. */
+    void leave() {
+        if (numbers.count()) {
+            close("another node leads the group");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
@@ -14,9 +15,39 @@ public final class Upstreams implements AutoCloseable {
     private final LeaderSource leaders;
     private final ConcurrentHashMap<EventLoop, LoopLinks> loops = new ConcurrentHashMap<>();
 
+    private final ConcurrentHashMap<Integer, Integer> held = new ConcurrentHashMap<>();
+    private volatile long resumeMillis;
+
     public Upstreams(UpstreamSettings settings, LeaderSource leaders) {
         this.settings = settings;
         this.leaders = leaders;
+    }
+
+    /** Follows how long writes wait to hear what became of them when their leader is lost; 0: they do not. */
+    public void follow(Settings of) {
+        of.onChange("resume-writes-millis", value -> {
+            resumeMillis = Long.parseLong(value);
+            return null;
+        });
+    }
+
+    long resumeMillis() {
+        return resumeMillis;
+    }
+
+    /** So many more links number writes of a group, or ask what became of them. Any loop. */
+    void held(int group, int more) {
+        held.merge(group, more, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
+    /** Whether links have, or may have, writes of the group under way: who leads it here lets them end first. */
+    public boolean holds(int group) {
+        return !held.isEmpty() && held.containsKey(group);
+    }
+
+    /** The group is led in this process by now: no link has writes for it. From any loop. */
+    void leave(int group) {
+        loops.forEach((loop, links) -> loop.execute(() -> links.leave(group, "")));
     }
 
     /** Reaches a group's leader, whoever that is at the time. */
@@ -69,7 +100,7 @@ public final class Upstreams implements AutoCloseable {
 
     LoopLinks of(EventLoop loop) {
         LoopLinks links = loops.get(loop);
-        return links != null ? links : loops.computeIfAbsent(loop, l -> new LoopLinks(l, settings, leaders));
+        return links != null ? links : loops.computeIfAbsent(loop, l -> new LoopLinks(l, settings, leaders, this));
     }
 
     /** Closes all links; what is in flight is answered. */

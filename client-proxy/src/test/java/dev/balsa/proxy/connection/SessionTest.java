@@ -212,6 +212,9 @@ class SessionTest {
     void paused_commands_wait() throws IOException {
         says("CLIENT PAUSE x", "-ERR timeout is not an integer or out of range");
         says("CLIENT PAUSE -1", "-ERR timeout is negative");
+        says("CLIENT PAUSE 9223372036854775807", "-ERR timeout is out of range");
+        says("CLIENT PAUSE 1 ALL foo",
+                "-ERR unknown subcommand or wrong number of arguments for 'PAUSE'. Try CLIENT HELP.");
         says("CLIENT PAUSE 1 foo", "-ERR CLIENT PAUSE mode must be WRITE or ALL");
         says("CLIENT PAUSE 60000 WRITE", "+OK");
         says("GET a", "$-1");
@@ -253,6 +256,8 @@ class SessionTest {
         says("CLIENT GETREDIR", ":-1");
         says("BALSA TRACK a", "-ERR BALSA TRACK is for nodes and proxies");
         says("CLIENT UNBLOCK 1", ":0");
+        says("CLIENT UNBLOCK 1 ERROR foo",
+                "-ERR unknown subcommand or wrong number of arguments for 'UNBLOCK'. Try CLIENT HELP.");
         says("CLIENT NO-EVICT on", "+OK");
         says("CLIENT NO-TOUCH maybe", "-ERR syntax error");
         assertThat(client.call("CLIENT HELP")).startsWith("*").contains("+HELP +    Prints this help.");

@@ -2,6 +2,7 @@ package dev.balsa.proxy.figure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.proxy.latency.LatencyBuckets;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package dev.balsa.proxy.figure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -178,6 +178,11 @@ class ConsoleTest {
                 HttpResponse<byte[]> answer = get("/" + SOURCE.relativize(file));
                 assertThat(answer.statusCode()).as(file.toString()).isEqualTo(200);
                 bytes += answer.body().length;
+                if (file.toString().endsWith(".js")) {
+                    // Else the browser learns of it late, from another one.
+                    assertThat(SOURCE.resolve("index.html")).content()
+                            .contains("\"" + SOURCE.relativize(file) + "\"");
+                }
                 for (Matcher name = imported.matcher(Files.readString(file)); name.find(); ) {
                     Path other = SOURCE.relativize(file.resolveSibling(name.group(1)).normalize());
                     assertThat(get("/" + other).statusCode()).as(file + " imports " + other).isEqualTo(200);

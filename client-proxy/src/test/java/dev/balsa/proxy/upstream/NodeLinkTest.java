@@ -20,6 +20,9 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollChannelOption;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -149,12 +152,15 @@ class NodeLinkTest {
 
     @Test
     void a_node_that_cannot_be_reached_refuses_everything() throws Exception {
-        ScriptedNode gone = new ScriptedNode(_ -> "");
-        gone.close();
-        Backend group = group(gone.address(), CALM);
-        assertThat(write("SET a 1").on(group).outcome()).isEqualTo("NotLeader() SET a 1");
-        assertThat(write("SET a 2").on(group).outcome()).isEqualTo("NotLeader() SET a 2");
-        assertThat(leaders.suspected).contains(gone.address());
+        // A port that is taken, so that no other test listens there, and has no listener.
+        try (Socket gone = new Socket()) {
+            gone.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String address = "127.0.0.1:" + gone.getLocalPort();
+            Backend group = group(address, CALM);
+            assertThat(write("SET a 1").on(group).outcome()).isEqualTo("NotLeader() SET a 1");
+            assertThat(write("SET a 2").on(group).outcome()).isEqualTo("NotLeader() SET a 2");
+            assertThat(leaders.suspected).contains(address);
+        }
     }
 
     @Test
@@ -450,6 +456,7 @@ class NodeLinkTest {
             ended(switch (refusal) {
                 case Refusal.NotLeader(String leader) -> "NotLeader(" + leader + ") " + given;
                 case Refusal.Busy(String reason) -> "Busy(" + reason + ") " + given;
+                case Refusal.Moving(int slot) -> "Moving(" + slot + ") " + given;
                 case Refusal.Unavailable(String line) -> "Unavailable(" + line + ") " + given;
             });
         }

@@ -1,5 +1,11 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.cli.cluster.ClusterCommand;
+import dev.balsa.node.cli.data.BackupCommand;
+import dev.balsa.node.cli.data.FeedCommand;
+import dev.balsa.node.cli.data.ImportCommand;
+import dev.balsa.node.cli.data.MigrateCommand;
+import dev.balsa.node.cli.data.RestoreCommand;
 import dev.balsa.node.cli.error.Failure;
 import dev.balsa.proxy.transport.HostNames;
 import java.util.Locale;
@@ -24,6 +30,7 @@ import picocli.CommandLine.Spec;
             "  balsa up                       three nodes on this machine, redis-cli -p 6379 talks to them",
             "  balsa server --port 7000       one process, as redis-server",
             "  balsa status                   who leads what, and how far everyone is",
+            "  balsa top                      what it does now, and what takes its memory",
             "  balsa help up                  more about one command"
         },
         subcommands = {
@@ -32,10 +39,15 @@ import picocli.CommandLine.Spec;
             NodeCommand.class,
             ProxyCommand.class,
             StatusCommand.class,
+            TopCommand.class,
             ClusterCommand.class,
             ImportCommand.class,
             MigrateCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
+            FeedCommand.class,
             LogCommand.class,
+            TrainCommand.class,
             HelpCommand.class
         })
 public final class Balsa implements Runnable {
@@ -47,6 +59,8 @@ public final class Balsa implements Runnable {
         // Numbers in texts that others write for us look the same on every machine.
         Locale.setDefault(Locale.ROOT);
         HostNames.forgetSoon();
+        // Not waited for: it takes a tenth of a second.
+        Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
         String unreadable = Failure.unreadable(arguments);
         if (unreadable != null) {
             System.err.println("balsa: " + unreadable);

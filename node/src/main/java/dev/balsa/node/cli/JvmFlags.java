@@ -57,7 +57,15 @@ final class JvmFlags {
     /** Shares an archive of loaded classes beside the launcher's own, which makes starting faster. */
     private static void archive(List<String> command, boolean writes) {
         String archive = System.getProperty("balsa.archive");
-        if (archive != null) {
+        if (archive != null && archive.endsWith(".aot")) {
+            // Made by `balsa train` for all processes that serve.
+            command.add("-XX:AOTCache=" + archive);
+            command.addAll(List.of("-XX:+VerifySharedSpaces", "-Xlog:aot=off", "-Xlog:cds=off"));
+            if (Runtime.version().feature() == 25) {
+                // No other version has this flag.
+                command.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+AOTCompileEagerly"));
+            }
+        } else if (archive != null) {
             command.add("-XX:SharedArchiveFile=" + archive.replaceFirst("server([^/]*)$", "node$1"));
             // After a power cut it may not be whole, and the JVM would crash at every start.
             command.add("-XX:+VerifySharedSpaces");

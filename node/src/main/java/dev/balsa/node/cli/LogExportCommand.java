@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.export.LogExport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -64,7 +65,7 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Logs.quiet();
+        quiet();
         Path source = LogCommand.groupDirectory(directory, group);
         if (Files.exists(out)) {
             throw new UserError(out + " exists already: name another file with --out");

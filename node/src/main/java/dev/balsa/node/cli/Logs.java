@@ -1,6 +1,5 @@
 package dev.balsa.node.cli;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
@@ -52,11 +51,5 @@ final class Logs {
         } catch (IOException e) {
             throw new UserError("the logfile " + file + " cannot be written: " + Failure.reason(e));
         }
-    }
-
-    /** For tools whose output is for people: nothing but what goes wrong. */
-    static void quiet() {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
-                .setLevel(Level.ERROR);
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.ProxyMain;
 import java.io.IOException;

@@ -1,11 +1,17 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.NodeMain;
+import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.Joining;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.files.Directories;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -55,6 +61,17 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
         }
         Ground.directory(given.dir());
         Logs.configure(given);
+        AtomicReference<String> met = new AtomicReference<>("");
+        int status = serve(given, met::set);
+        while (!met.get().isEmpty()) {
+            NodeConfig member = given.joining(met.getAndSet(""));
+            status = serve(member, met::set);
+        }
+        return status;
+    }
+
+    /** @param joins hears where the cluster is that it is to join next; nothing of its data is left then */
+    private static int serve(NodeConfig given, Consumer<String> joins) throws Exception {
         Joining joining = Joining.of(given);
         NodeConfig config = joining.config();
         Ground.check(config);
@@ -62,7 +79,17 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             joining.announce();
             PidFile.write(config);
             StopSignals.endWell();
-            return ServiceNotices.follow(serving -> NodeMain.run(config, serving));
+            AtomicReference<String> met = new AtomicReference<>("");
+            int status = ServiceNotices.follow(serving -> NodeMain.run(config, serving, met::set));
+            if (!met.get().isEmpty()) {
+                for (Path group : Directories.groups(config.dir())) {
+                    Directories.remove(group);
+                }
+                Directories.remove(config.dir().resolve("journal"));
+                Files.deleteIfExists(config.dir().resolve("map"));
+                joins.accept(met.get());
+            }
+            return status;
         }
     }
 }

@@ -1,9 +1,13 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.Balance;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.StatusTable;
-import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +28,7 @@ import picocli.CommandLine.Option;
             "  balsa status",
             "  balsa status --addr 10.0.0.1:6379 --json",
             "  balsa status --tls --cacert ca.crt --cert client.crt --key client.key --user ops",
+            "  balsa status --watch",
             "  balsa status && echo all is well"
         })
 final class StatusCommand extends Subcommand implements Callable<Integer> {
@@ -34,12 +39,28 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--json", description = "JSON instead of tables.")
     private boolean json;
 
+    @Option(names = "--watch", arity = "0..1", paramLabel = "SECONDS", fallbackValue = "2", defaultValue = "0",
+            description = "Shows it again and again, each 2 seconds if nothing else is said, until Ctrl-C.")
+    private int seconds;
+
     @Override
-    public Integer call() {
-        ClusterReport report = cluster.report(cluster.access());
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(json ? report.json() : StatusTable.of(report));
-        out.flush();
+    public Integer call() throws InterruptedException {
+        Access access = cluster.access();
+        Screen screen = new Screen(spec.commandLine().getOut());
+        ClusterReport report = cluster.again(access, List.of());
+        if (seconds > 0) {
+            screen.watch(seconds, 0, () -> shown(cluster.again(access, List.of()), screen));
+        } else {
+            screen.print(shown(report, screen));
+        }
         return report.healthy() ? 0 : 1;
+    }
+
+    private String shown(ClusterReport report, Screen screen) {
+        if (json) {
+            return report.json() + "\n";
+        }
+        boolean alone = report.map().nodes().size() == 1;
+        return StatusTable.of(report, screen.columns()) + (alone ? "" : "\nbalance: " + Balance.next(report) + "\n");
     }
 }

@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What {@code balsa up} knows of its nodes, and tells when it changes. Thread-safe by its lock. */
@@ -17,7 +19,8 @@ final class UpBoard {
     private record Lead(int node, long term) {}
 
     private final PrintWriter out;
-    private final int groups;
+    /** Those of each node; before one has answered, those that the cluster is taken to have. */
+    private final Map<Integer, Set<Integer>> groups = new HashMap<>();
     private final Map<Integer, Lead> leads = new HashMap<>();
     private final Map<Integer, Long> terms = new HashMap<>();
     private final Set<Integer> up = new HashSet<>();
@@ -25,7 +28,7 @@ final class UpBoard {
 
     UpBoard(PrintWriter out, int groups) {
         this.out = out;
-        this.groups = groups;
+        this.groups.put(0, IntStream.range(0, groups).boxed().collect(Collectors.toSet()));
     }
 
     /** Prints one line with the time. */
@@ -55,6 +58,8 @@ final class UpBoard {
         if (up.add(number) && telling) {
             say("node " + number + " is up");
         }
+        groups.remove(0);
+        groups.put(number, report.groups().stream().map(group -> (int) group.number("id")).collect(Collectors.toSet()));
         for (NodeReport group : report.groups()) {
             terms.merge((int) group.number("id"), group.number("term"), Math::max);
             if (group.text("role").equals("leader")) {
@@ -86,9 +91,13 @@ final class UpBoard {
         return up.contains(number);
     }
 
+    private Set<Integer> all() {
+        return groups.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /** The groups that nobody leads. */
     synchronized List<Integer> unled() {
-        return IntStream.range(0, groups).filter(group -> !leads.containsKey(group)).boxed().toList();
+        return all().stream().filter(group -> !leads.containsKey(group)).toList();
     }
 
     /** Grows with each term that a node tells of: an election was held. */
@@ -99,9 +108,9 @@ final class UpBoard {
     /** {@code group 0: node 1, group 1: node 3}. */
     synchronized String leaders() {
         StringBuilder text = new StringBuilder();
-        for (int group = 0; group < groups; group++) {
+        for (int group : all()) {
             Lead lead = leads.get(group);
-            text.append(group == 0 ? "" : ", ").append("group ").append(group).append(": ");
+            text.append(text.isEmpty() ? "" : ", ").append("group ").append(group).append(": ");
             text.append(lead == null ? "nobody" : "node " + lead.node());
         }
         return text.toString();

@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
                 bind,
                 directory.toAbsolutePath().normalize(), tls, !noRestart);
         options.check();
-        Logs.quiet();
+        quiet();
         PrintWriter out = spec.commandLine().getOut();
         try (Up up = new Up(UpFiles.open(options), out)) {
             // Ctrl-C and SIGTERM: the hook returns when nothing is left running.

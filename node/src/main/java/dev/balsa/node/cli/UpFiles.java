@@ -3,6 +3,7 @@ package dev.balsa.node.cli;
 import dev.balsa.node.cli.error.Failure;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.NodeIdentity;
+import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.ConfigFile;
@@ -75,7 +76,7 @@ final class UpFiles implements AutoCloseable {
         }
         if (options.groups() == UpOptions.AS_FOUNDED) {
             // With one, any keys may be used together, and a SET is cheapest.
-            options = options.withGroups(found > 0 && holdsData() ? config(1, List.of()).groups() : 1);
+            options = options.withGroups(found > 0 && holdsData() ? groups() : 1);
         }
         if (found == 0 || !holdsData() && (found != options.nodes() || !fits())) {
             // Who was told that a port is taken comes again with another one.
@@ -190,7 +191,7 @@ final class UpFiles implements AutoCloseable {
             throw new UserError(options.directory() + " holds a cluster without TLS. Set it up in its node.conf files, "
                     + "or begin another one with another --dir.");
         }
-        if (port(first) != options.port() && found == options.nodes() && first.groups() == options.groups()) {
+        if (port(first) != options.port() && found == options.nodes() && groups() == options.groups()) {
             move();
         }
         int port = port(first);
@@ -199,9 +200,9 @@ final class UpFiles implements AutoCloseable {
             return;
         }
         if (!fits() || found != options.nodes()) {
-            throw new UserError(options.directory() + " holds a cluster of " + found + " nodes and " + first.groups()
+            throw new UserError(options.directory() + " holds a cluster of " + found + " nodes and " + groups()
                     + " groups on port "
-                    + port + ". Resume it with\n  balsa up --nodes " + found + " --groups " + first.groups()
+                    + port + ". Resume it with\n  balsa up --nodes " + found + " --groups " + groups()
                     + " --port " + port + " --dir "
                     + options.directory() + "\nor begin another one with another --dir, or delete this directory "
                     + "and its data.");
@@ -235,10 +236,20 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
+    /** How many groups there are: since their number was changed the nodes' own maps say so. */
+    private int groups() throws IOException {
+        ClusterMap newest = ClusterMap.EMPTY;
+        for (int i = 1; Files.exists(config(i)); i++) {
+            ClusterMap kept = StartMap.kept(options.nodeDirectory(i));
+            newest = kept != null && kept.epoch() > newest.epoch() ? kept : newest;
+        }
+        return newest.groups().isEmpty() ? config(1, List.of()).groups() : newest.groups().size();
+    }
+
     /** Whether the cluster that is here is the one that was asked for, whatever the number of its nodes. */
-    private boolean fits() {
+    private boolean fits() throws IOException {
         NodeConfig first = config(1, List.of());
-        return !first.members().isEmpty() && first.groups() == options.groups()
+        return !first.members().isEmpty() && groups() == options.groups()
                 && port(first) == options.port() && (!options.tls() || first.tlsCluster());
     }
 

@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.config.NamedMembers;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -16,8 +17,7 @@ import java.util.List;
  */
 record UpOptions(int nodes, int groups, int port, String bind, Path directory, boolean tls, boolean restart) {
     static final int AS_FOUNDED = 0;
-    private static final int CLUSTER_DISTANCE = 100;
-    static final int NODES_MAX = CLUSTER_DISTANCE - 1;
+    static final int NODES_MAX = NamedMembers.CLUSTER_DISTANCE - 1;
     private static final int HTTP_DISTANCE = 200;
     private static final int RAFT_DISTANCE = 10_000;
     /** Of the Raft ports where those at the usual distance may be taken by connections that go out. */
@@ -37,7 +37,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
     }
 
     int clusterPort(int i) {
-        return port + CLUSTER_DISTANCE + i;
+        return port + NamedMembers.CLUSTER_DISTANCE + i;
     }
 
     /** @param outgoing ports that the system gives to connections that go out, so that a server may find them taken */
@@ -62,8 +62,8 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
 
     /** Refuses what cannot work, and says what can. */
     void check() {
-        if (nodes != AS_FOUNDED && (nodes < 1 || nodes >= CLUSTER_DISTANCE)) {
-            throw new UserError("--nodes must be from 1 to " + (CLUSTER_DISTANCE - 1) + ", not " + nodes);
+        if (nodes != AS_FOUNDED && (nodes < 1 || nodes >= NamedMembers.CLUSTER_DISTANCE)) {
+            throw new UserError("--nodes must be from 1 to " + (NamedMembers.CLUSTER_DISTANCE - 1) + ", not " + nodes);
         }
         if (groups != AS_FOUNDED && (groups < 1 || groups > 64)) {
             throw new UserError("--groups must be from 1 to 64, not " + groups);

@@ -169,6 +169,16 @@ public final class ClusterCommands {
         }
     }
 
+    /** The groups that this node's master leads and this one is a member of; none if it is a master itself. */
+    public List<Integer> followed() {
+        Roles roles = roles();
+        ClusterMap.Node self = find(view.nodeId());
+        ClusterMap.Node master = self == null ? null : roles.masterOf(self);
+        return master == null ? List.of() : view.map().groups().stream()
+                .filter(group -> master.equals(roles.leader(group.id())) && group.members().contains(view.nodeId()))
+                .map(ClusterMap.Group::id).toList();
+    }
+
     private ClusterMap.@Nullable Node find(String id) {
         for (ClusterMap.Node node : view.map().nodes()) {
             if (node.id().equals(id)) {

@@ -85,7 +85,9 @@ public final class FoundedMap {
             throw differs(founded.size(), founded.size() == wished.groups().size()
                     ? "slots " + before + ", and this version gives them " + now : null);
         }
-        founded.stream().map(ClusterMap.Group::id).filter(id -> !Files.exists(group(id))).forEach(missing::add);
+        // One that not all nodes have need not be here.
+        wished.groups().stream().filter(group -> group.members().size() == wished.nodes().size())
+                .map(ClusterMap.Group::id).filter(id -> !Files.exists(group(id))).forEach(missing::add);
         refuseMissing();
     }
 

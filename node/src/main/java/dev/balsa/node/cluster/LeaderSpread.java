@@ -1,9 +1,12 @@
 package dev.balsa.node.cluster;
 
 import dev.balsa.raft.GroupStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +21,15 @@ import org.slf4j.LoggerFactory;
  *       reason to try end that. So a preferred node that cannot keep its groups gets them less and less often.
  * </ul>
  *
+ * <p>What an operator wishes is done at once, and tried again after ten seconds at most.
+ *
  * Owned by the thread that calls {@link #look}; what a handover reports may come on any thread.
  */
 public final class LeaderSpread {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSpread.class);
     private static final long BACKOFF_MAX_MILLIS = 600_000;
+    private static final long WISHED_BACKOFF_MILLIS = 1_000;
+    private static final long WISHED_BACKOFF_MAX_MILLIS = 10_000;
     /** Entries that may be on their way to a member that is caught up. */
     private static final long LAG_MAX = 256;
 
@@ -32,6 +39,9 @@ public final class LeaderSpread {
 
         /** Raft address of the member that is to lead; empty: this one. */
         String preferred();
+
+        /** Whether that is an operator's wish. */
+        boolean isWished();
 
         boolean isLeader();
 
@@ -52,19 +62,24 @@ public final class LeaderSpread {
         long ledSince;
         long backoffMillis;
         long notBefore;
+        String to = "";
 
         Watch(Led group) {
             this.group = group;
         }
     }
 
-    private final List<Watch> watches;
+    private final Supplier<List<? extends Led>> groups;
+    private final Map<String, Watch> watches = new LinkedHashMap<>();
     private final LongSupplier afterMillis;
     private CompletableFuture<Boolean> moving = CompletableFuture.completedFuture(false);
 
-    /** @param afterMillis how long one must have led; 0 = nothing is handed over */
-    public LeaderSpread(List<? extends Led> groups, LongSupplier afterMillis) {
-        this.watches = groups.stream().map(Watch::new).toList();
+    /**
+     * @param groups those of now; they come and go
+     * @param afterMillis how long one must have led; 0 = nothing is handed over
+     */
+    public LeaderSpread(Supplier<List<? extends Led>> groups, LongSupplier afterMillis) {
+        this.groups = groups;
         this.afterMillis = afterMillis;
     }
 
@@ -75,21 +90,32 @@ public final class LeaderSpread {
      */
     public void look(long now) {
         long after = afterMillis.getAsLong();
-        if (after == 0 || !moving.isDone()) {
+        if (!moving.isDone()) {
             return;
         }
-        for (Watch watch : watches) {
-            if (isDue(watch, now, after)) {
-                handOver(watch, now, after);
+        List<? extends Led> led = groups.get();
+        led.forEach(group -> watches.computeIfAbsent(group.name(), _ -> new Watch(group)));
+        watches.values().removeIf(watch -> led.stream().noneMatch(group -> group.name().equals(watch.group.name())));
+        for (Watch watch : watches.values()) {
+            boolean wished = watch.group.isWished();
+            String to = wished || after > 0 ? watch.group.preferred() : "";
+            if (isDue(watch, to, now, wished ? 0 : after)) {
+                handOver(watch, to, now, wished ? WISHED_BACKOFF_MILLIS : after,
+                        wished ? WISHED_BACKOFF_MAX_MILLIS : BACKOFF_MAX_MILLIS);
                 return;
             }
         }
     }
 
-    private static boolean isDue(Watch watch, long now, long after) {
-        if (!watch.group.isLeader() || watch.group.preferred().isEmpty()) {
+    private static boolean isDue(Watch watch, String to, long now, long after) {
+        if (!watch.group.isLeader() || to.isEmpty()) {
             watch.led = false;
             return false;
+        }
+        if (!to.equals(watch.to)) {
+            watch.to = to;
+            watch.backoffMillis = 0;
+            watch.notBefore = now;
         }
         GroupStatus status = watch.group.status();
         if (!watch.led || watch.term != status.term()) {
@@ -106,21 +132,21 @@ public final class LeaderSpread {
                 // It is getting a snapshot, which a new leader would have to begin again.
                 return false;
             }
-            ready |= follower.peer().equals(watch.group.preferred()) && follower.alive() && follower.lag() <= LAG_MAX;
+            ready |= follower.peer().equals(to) && follower.alive() && follower.lag() <= LAG_MAX;
         }
         return ready;
     }
 
-    private void handOver(Watch watch, long now, long after) {
+    private void handOver(Watch watch, String to, long now, long backoff, long backoffMax) {
         if (now - watch.notBefore > BACKOFF_MAX_MILLIS) {
             watch.backoffMillis = 0;
         }
-        watch.backoffMillis = Math.min(BACKOFF_MAX_MILLIS, Math.max(after, watch.backoffMillis * 2));
+        watch.backoffMillis = Math.min(backoffMax, Math.max(backoff, watch.backoffMillis * 2));
         watch.notBefore = now + watch.backoffMillis;
-        String to = watch.group.preferred();
         moving = watch.group.handOver(to).handle((moved, failure) -> {
             boolean done = failure == null && moved;
-            LOG.info("group {}: leadership {} {}, which is preferred for it", watch.group.name(), done ? "handed to" : "stays: not taken by", to);
+            LOG.info("group {}: leadership {} {}, which is preferred for it", watch.group.name(),
+                    done ? "handed to" : "stays: not taken by", to);
             return done;
         });
     }

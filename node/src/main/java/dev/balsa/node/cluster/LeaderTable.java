@@ -1,13 +1,13 @@
 package dev.balsa.node.cluster;
 
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -38,25 +38,17 @@ public final class LeaderTable {
 
     private volatile ClusterMap map;
     private volatile Map<String, ClusterMap.Node> byRaftAddress;
-    private final Map<Integer, Integer> positions = new HashMap<>();
-    private final short[] positionOfSlot = new short[Slots.COUNT];
-    private final AtomicReferenceArray<Entry> entries;
+    private final SlotOwners owners;
+    /** By the ids of the groups. */
+    private final AtomicReferenceArray<@Nullable Entry> entries = new AtomicReferenceArray<>(Slots.COUNT);
+    /** Ids of nodes that an earlier map had. */
+    private final Set<String> gone = ConcurrentHashMap.newKeySet();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     public LeaderTable(ClusterMap map) {
         this.map = map;
         this.byRaftAddress = byRaftAddress(map);
-        this.entries = new AtomicReferenceArray<>(map.groups().size());
-        Arrays.fill(positionOfSlot, (short) -1);
-        for (int i = 0; i < map.groups().size(); i++) {
-            entries.set(i, NOBODY);
-            positions.put(map.groups().get(i).id(), i);
-            for (SlotRange range : map.groups().get(i).slots()) {
-                for (int slot = range.first(); slot <= range.last(); slot++) {
-                    positionOfSlot[slot] = (short) i;
-                }
-            }
-        }
+        this.owners = new SlotOwners(map);
     }
 
     private static Map<String, ClusterMap.Node> byRaftAddress(ClusterMap map) {
@@ -65,9 +57,19 @@ public final class LeaderTable {
         return nodes;
     }
 
-    /** The newest map; its groups and their slots stay, nodes come and go. */
+    /** Which group has which slots: some may have moved since the map was written. */
+    public SlotOwners owners() {
+        return owners;
+    }
+
+    /** The newest map: nodes come and go, and slots move. */
     public ClusterMap map() {
         return map;
+    }
+
+    /** Whether a node was in the map, and is no longer. */
+    public boolean isGone(String nodeId) {
+        return map.node(nodeId) == null && gone.contains(nodeId);
     }
 
     /** Goes by another map from now on, if it is newer. */
@@ -77,11 +79,13 @@ public final class LeaderTable {
                 return;
             }
             byRaftAddress = byRaftAddress(newer);
+            map.nodes().stream().map(ClusterMap.Node::id).filter(id -> newer.node(id) == null).forEach(gone::add);
             map = newer;
+            owners.take(newer);
         }
         for (ClusterMap.Group group : newer.groups()) {
             // A leader that was heard of before it was in the map.
-            Entry entry = entries.get(position(group.id()));
+            Entry entry = entry(group.id());
             heard(group.id(), entry.term(), entry.address());
         }
     }
@@ -94,38 +98,36 @@ public final class LeaderTable {
     public void heard(int group, long term, @Nullable String raftAddress) {
         ClusterMap.Node node;
         synchronized (this) {
-            int at = position(group);
-            Entry before = entries.get(at);
+            Entry before = entry(group);
             node = nodeAt(raftAddress);
             boolean same = before.isOf(term, raftAddress);
             if (term < before.term() || same && Objects.equals(node, before.leader())) {
                 return;
             }
             long news = same || raftAddress == null ? 0 : 1;
-            entries.set(at, new Entry(term, raftAddress, node, before.leaders() + news));
+            entries.set(group, new Entry(term, raftAddress, node, before.leaders() + news));
         }
         listeners.forEach(listener -> listener.changed(group, node, term));
     }
 
     /** The node that leads a group, null if nobody is known to. */
     public ClusterMap.@Nullable Node leader(int group) {
-        return entries.get(position(group)).leader();
+        return entry(group).leader();
     }
 
     /** How often a group has had a new leader, or the same one in a new term, since the process began. */
     public long leaderChanges(int group) {
-        return entries.get(position(group)).leaders();
+        return entry(group).leaders();
     }
 
     /** The term that the last news of a group was from, 0 = none yet. */
     public long term(int group) {
-        return entries.get(position(group)).term();
+        return entry(group).term();
     }
 
     /** The group that serves a slot, null if none does. */
     public ClusterMap.@Nullable Group groupOf(int slot) {
-        int at = positionOfSlot[slot];
-        return at < 0 ? null : map.groups().get(at);
+        return map.groupOf(slot);
     }
 
     /** The node with this Raft address {@code host:port}, null if the map has none. */
@@ -141,8 +143,8 @@ public final class LeaderTable {
     /** How many groups a node leads. */
     public int ledBy(String nodeId) {
         int led = 0;
-        for (int i = 0; i < entries.length(); i++) {
-            ClusterMap.Node leader = entries.get(i).leader();
+        for (ClusterMap.Group group : map.groups()) {
+            ClusterMap.Node leader = leader(group.id());
             if (leader != null && leader.id().equals(nodeId)) {
                 led++;
             }
@@ -154,11 +156,8 @@ public final class LeaderTable {
         listeners.add(listener);
     }
 
-    private int position(int group) {
-        Integer at = positions.get(group);
-        if (at == null) {
-            throw new IllegalArgumentException("no group " + group);
-        }
-        return at;
+    private Entry entry(int group) {
+        Entry known = group < 0 || group >= entries.length() ? null : entries.get(group);
+        return known == null ? NOBODY : known;
     }
 }

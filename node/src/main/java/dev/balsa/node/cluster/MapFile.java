@@ -89,7 +89,8 @@ final class MapFile {
             throw new IllegalArgumentException("no group");
         }
         List<SlotRange> slots = new ArrayList<>();
-        for (String range : words[3].split(",", -1)) {
+        // A group may have given all of its slots away.
+        for (String range : words[3].isEmpty() ? new String[0] : words[3].split(",", -1)) {
             String[] ends = range.split("-", -1);
             slots.add(new SlotRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1])));
         }

@@ -20,7 +20,9 @@ import dev.balsa.proxy.config.Kind.Percentiles;
 import dev.balsa.proxy.config.Kind.Rights;
 import dev.balsa.proxy.config.Kind.SavePoints;
 import dev.balsa.proxy.config.Kind.Text;
+import dev.balsa.proxy.config.Kind.Time;
 import dev.balsa.proxy.config.Kind.UserRules;
+import dev.balsa.proxy.config.Kind.WebAddress;
 import dev.balsa.proxy.config.Kind.Whole;
 import dev.balsa.proxy.config.Kind.Words;
 import dev.balsa.proxy.tls.TlsDirectives;
@@ -157,6 +159,18 @@ public final class Directives {
             start("disk-reserve-bytes", new Bytes(0, 1L << 50), Long.toString(256 * MIB),
                     "With less free space than this a node takes no writes."));
 
+    /** The same on all nodes: the one that leads the first group keeps them. */
+    private static final List<Directive> BACKUPS = List.of(
+            live("backup-to", new Text(), "",
+                    "Where backups are kept: a folder that all nodes have, or s3://bucket/name; empty: nowhere."),
+            live("backup-every", new Time(false), "6h", "How often everything is copied."),
+            live("backup-for", new Time(true), "", "How long a moment can be restored; empty: for ever."),
+            live("backup-log", new Flag(), "yes", "Whether each change is kept, too, and any second can be restored."),
+            live("backup-standby", new Flag(), "no",
+                    "Whether all nodes remember the last minute, so that another one goes on with backup-log without a "
+                    + "new copy. Costs a tenth of the writes."),
+            live("backup-key-file", new Text(), "", "File with the key that seals them; empty: they are not sealed."));
+
     private static final List<Directive> REPLICATION = List.of(
             start("node-id", new Text(), "", "40 hex digits; empty: made at the first start."),
             // What nodes and proxies know of each other, the same on all; empty: requirepass.
@@ -175,7 +189,11 @@ public final class Directives {
             start("join", new Words(), "",
                     "Any nodes of the cluster that this one is to become a member of, as host:port."),
             start("groups", new Whole(1, 64), "1",
-                    "Raft groups that share the hash slots. Fixed when the cluster is founded."),
+                    "Raft groups that share the hash slots, at the first start. Later: balsa cluster groups."),
+            start("zone", new Text(), "",
+                    "What fails together with this node, such as a rack; replicas go to several. Empty: its host."),
+            live("replace-dead-after-seconds", new Whole(0, 2_592_000), "900",
+                    "After so long others get a dead node's replicas, where not all have every group; 0: never."),
             start("election-timeout-millis", new Whole(50, 60_000), "350",
                     "How long a follower waits for its leader before it wants another."),
             start("election-spread-millis", new Whole(10, 60_000), "150",
@@ -199,6 +217,9 @@ public final class Directives {
                     "Entries that are on their way through the log at once."),
             start("log-memory-max-bytes", new Bytes(MIB, 16 * GIB), Long.toString(64 * MIB),
                     "How much of the log's end is kept in memory for followers."),
+            live("feed-max-bytes", SIZE, "0",
+                    "Changes that each group keeps in the heap for XREAD of its feed; 0: there is no feed. The same on "
+                    + "all nodes."),
             live("repl-backlog-size", new Bytes(1, Long.MAX_VALUE), "1048576",
                     "Changes kept for a redis-server that follows this node and was away; a quarter of the heap is a "
                     + "limit, too."),
@@ -219,6 +240,12 @@ public final class Directives {
                     "systemd is told when clients are served whenever it asks to be, whatever stands here."),
             live("slowlog-log-slower-than", new Whole(-1, Long.MAX_VALUE), "10000",
                     "Microseconds of execution from which SLOWLOG has a command; -1: none."),
+            live("slow-request-millis", new Whole(0, Integer.MAX_VALUE), "10",
+                    "Milliseconds between arrival and reply from which BALSA SLOW has a request; 0: none."),
+            start("trace-endpoint", new WebAddress(), "",
+                    "A collector of OpenTelemetry that gets these requests as traces, like http://127.0.0.1:4318."),
+            live("metrics-prefixes", new Whole(0, 1_000), "0",
+                    "How many beginnings of keys' names Prometheus gets, those with most memory; each is a series."),
             live("latency-monitor-threshold", MANY, "0",
                     "Milliseconds from which LATENCY has an event; 0: none."),
             live("latency-tracking", new Flag(), "yes", "Whether INFO has the times that commands take."),
@@ -239,6 +266,7 @@ public final class Directives {
             new Section("Forms of values", FORMS),
             new Section("Scripts", SCRIPTS),
             new Section("Files", FILES),
+            new Section("Backups", BACKUPS),
             new Section("Replication", REPLICATION),
             new Section("Logs and figures", WATCHING),
             new Section("Connections", ConnectionDirectives.ALL),

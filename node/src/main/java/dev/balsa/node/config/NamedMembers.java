@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
  * The members that {@code cluster-members} names: one line that is the same on every node. Ids follow from the names
  * alone, so they stay when a host gets another address or the line another member. Stateless.
  */
-final class NamedMembers {
-    private static final int CLUSTER_DISTANCE = 100;
+public final class NamedMembers {
+    /** So far above the port for plain clients is the one for cluster-aware clients, where none is given. */
+    public static final int CLUSTER_DISTANCE = 100;
     private static final int RAFT_DISTANCE = 10_000;
     private static final int PORT_MAX = 65_535;
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");

@@ -139,6 +139,13 @@ public final class NodeConfig {
         return completeAs(self, all, changed);
     }
 
+    /** The same, for a node that is to become a member of the cluster at some address. */
+    public NodeConfig joining(String address) {
+        Map<String, String> changed = new HashMap<>(values);
+        changed.put("join", address);
+        return new NodeConfig(changed, lines, members, file);
+    }
+
     private NodeConfig completeAs(ClusterMap.Node self, List<ClusterMap.Node> all, Map<String, String> values) {
         if (!given().contains("bind") && Bind.isLoopback(self.host())) {
             // A cluster on this machine alone, such as that of `balsa up`.

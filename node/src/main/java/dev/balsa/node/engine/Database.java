@@ -5,6 +5,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ public final class Database extends KeyPlaces {
 
     /** Number of keys, as DBSIZE. */
     public long size() {
-        return table == null ? 0 : table.size();
+        return table == null ? 0 : table.size() - hiddenKeys(table);
     }
 
     /** Number of keys with a deadline of their own. */
@@ -165,10 +166,16 @@ public final class Database extends KeyPlaces {
 
     /** Removes a live key; false if there is none. */
     public boolean remove(byte[] key, int offset, int length) {
+        return remove(key, offset, length, _ -> {});
+    }
+
+    /** As {@link #remove(byte[], int, int)}; {@code look} gets the reference before, and looks up no other key. */
+    public boolean remove(byte[] key, int offset, int length, IntConsumer look) {
         int ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
             return false;
         }
+        look.accept(ref);
         removeLocated(ref, true);
         return true;
     }
@@ -294,6 +301,16 @@ public final class Database extends KeyPlaces {
         if (count > 0 && table != null) {
             new KeyOrder(keyspace, table).scanSlot(slot, count, visitor);
         }
+    }
+
+    /**
+     * Visits about {@code count} live keys of a slot, from a place on.
+     *
+     * @param from 0 at first, then what was returned
+     * @return where to go on, -1 = the end
+     */
+    public long readSlot(int slot, long from, int count, KeyVisitor visitor) {
+        return table == null ? -1 : new KeyOrder(keyspace, table).readSlot(slot, from, count, visitor);
     }
 
     /** Receives references during a scan; must not change the keyspace. */

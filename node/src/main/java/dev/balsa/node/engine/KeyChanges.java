@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The keys that the command in execution has changed, or looked for in vain. Owned by the engine thread. */
 public final class KeyChanges {
@@ -18,6 +19,7 @@ public final class KeyChanges {
     private final KeyEventSink sink;
     private final boolean named;
     private final boolean tracked;
+    private final @Nullable Follower follower;
     private boolean emptied;
     private boolean quiet;
     private boolean looksUp;
@@ -27,9 +29,23 @@ public final class KeyChanges {
      * @param tracked whether changed keys are to be told to those who keep copies
      */
     public KeyChanges(KeyEventSink sink, boolean named, boolean tracked) {
+        this(sink, named, tracked, null);
+    }
+
+    /** As the other; {@code follower} hears of every change at once. */
+    public KeyChanges(KeyEventSink sink, boolean named, boolean tracked, @Nullable Follower follower) {
+        this.follower = follower;
         this.sink = sink;
         this.named = named;
         this.tracked = tracked;
+    }
+
+    /** Hears on the engine thread which keys entries change. */
+    public interface Follower {
+        void changed(int database, byte[] key, int offset, int length);
+
+        /** Anything may be different from now on. */
+        void allChanged();
     }
 
     /**
@@ -74,6 +90,9 @@ public final class KeyChanges {
     /** All keys of a database go, or become others. */
     void emptied() {
         emptied = tracked;
+        if (follower != null) {
+            follower.allChanged();
+        }
     }
 
     /** Who hears of the events. */
@@ -82,6 +101,12 @@ public final class KeyChanges {
     }
 
     void changed(int database, byte[] key, int offset, int length, boolean created) {
+        if (follower != null) {
+            follower.changed(database, key, offset, length);
+            if (!named && !tracked) {
+                return;
+            }
+        }
         note(changed, database, Arrays.copyOfRange(key, offset, offset + length), created);
     }
 

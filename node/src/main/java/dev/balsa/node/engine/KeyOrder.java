@@ -37,13 +37,36 @@ final class KeyOrder {
     long scan(long cursor, int count, Database.KeyVisitor visitor) {
         int slot = (int) (cursor >>> 33) & (KeyHash.SLOTS - 1);
         KeyWalker.Limited limited = new KeyWalker.Limited(visitor, Math.max(1, count), false);
+        if (keyspace.slots().version() != 0) {
+            return scanOwn(slot, cursor & 0x1_ffff_ffffL, limited);
+        }
         long end = walk(slot, cursor & 0x1_ffff_ffffL, KeyHash.SLOTS, limited);
         return end < 0 ? 0 : end;
+    }
+
+    /** Stops where slots of other groups begin: who scans asks them in the order of the slots, and misses none. */
+    private long scanOwn(int slotFrom, long hashFrom, KeyWalker walker) {
+        int from = slotFrom;
+        while (from < KeyHash.SLOTS && keyspace.slots().hides(from)) {
+            from++;
+        }
+        int end = from;
+        while (end < KeyHash.SLOTS && !keyspace.slots().hides(end)) {
+            end++;
+        }
+        long next = walk(from, from == slotFrom ? hashFrom : 0, end, walker);
+        return next >= 0 ? next : end == KeyHash.SLOTS ? 0 : (long) end << 33;
     }
 
     /** As {@link Database#scanSlot}. */
     void scanSlot(int slot, int count, Database.KeyVisitor visitor) {
         walk(slot, 0, slot + 1, new KeyWalker.Limited(visitor, count, true));
+    }
+
+    /** As {@link Database#readSlot}. */
+    long readSlot(int slot, long from, int count, Database.KeyVisitor visitor) {
+        long next = walk(slot, from, slot + 1, new KeyWalker.Limited(visitor, count, false));
+        return next < 0 || next >>> 33 != slot ? -1 : next & 0x1_ffff_ffffL;
     }
 
     /**
@@ -55,7 +78,7 @@ final class KeyOrder {
         for (int at = slotFrom; at < slotEnd; at++) {
             while (hash < 1L << 32) {
                 long[] leaf = table.leaf(at, (int) hash);
-                if (leaf == null) {
+                if (leaf == null || keyspace.slots().hides(at)) {
                     break;
                 }
                 boolean enough = false;

@@ -4,6 +4,9 @@ import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.SlotTable;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,7 +221,9 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     private void removeExpired(int ref) {
-        keyspace.listener().expired(index, blobs.key(at(ref)));
+        if (!keyspace.slots().hides(slot)) {
+            keyspace.listener().expired(index, blobs.key(at(ref)));
+        }
         housekeeping = true;
         removeLocated(ref, true);
         housekeeping = false;
@@ -249,6 +254,64 @@ abstract sealed class KeyPlaces extends References permits Database {
             expiry = new ExpiryIndex(blobs);
         }
         return expiry;
+    }
+
+    // -- slots that are not the group's -------------------------------------------------------------------------
+
+    /** Keys that nobody is to see: they are on their way here, or have gone. */
+    long hiddenKeys(SlotTable keys) {
+        long hidden = 0;
+        if (keyspace.slots().mayHide()) {
+            for (int at = 0; at < KeyHash.SLOTS; at++) {
+                hidden += keys.size(at) > 0 && keyspace.slots().hides(at) ? keys.size(at) : 0;
+            }
+        }
+        return hidden;
+    }
+
+    /** Removes at most {@code limit} keys of a slot that is not the group's: nobody hears of it. */
+    static int removeKeys(KeyPlaces[] databases, int of, int limit) {
+        int removed = 0;
+        for (KeyPlaces database : databases) {
+            removed += database.removeKeys(of, limit - removed);
+        }
+        return removed;
+    }
+
+    /** Removes what is dead in a slot by the time that is set, although housekeeping may not know it yet. */
+    public void settle(int of) {
+        List<byte[]> due = new ArrayList<>();
+        long hash = 0;
+        while (table != null && table.size(of) > 0 && hash < 1L << 32) {
+            long[] leaf = Objects.requireNonNull(table.leaf(of, (int) hash));
+            for (int i = SlotTable.lowerBound(leaf, hash); i < SlotTable.end(leaf); i = SlotTable.following(leaf, i)) {
+                long at = at(SlotTable.refAt(leaf, i));
+                if (blobs.deadline(at) != 0 && keyspace.isPast(blobs.deadline(at))) {
+                    due.add(blobs.key(at));
+                }
+            }
+            hash = SlotTable.leafEnd(leaf, (int) hash);
+        }
+        due.forEach(name -> locateForWrite(name, 0, name.length));
+    }
+
+    private int removeKeys(int of, int limit) {
+        int removed = 0;
+        long hash = 0;
+        while (table != null && removed < limit && table.size(of) > 0) {
+            long[] leaf = table.leaf(of, (int) hash);
+            int first = leaf == null ? 0 : SlotTable.lowerBound(leaf, hash);
+            if (leaf == null || first >= SlotTable.end(leaf)) {
+                hash = leaf == null ? 0 : SlotTable.leafEnd(leaf, (int) hash) & 0xffff_ffffL;
+                continue;
+            }
+            byte[] name = blobs.key(at(SlotTable.refAt(leaf, first)));
+            housekeeping = true;
+            removeLocated(locate(name, 0, name.length), true);
+            housekeeping = false;
+            removed++;
+        }
+        return removed;
     }
 
     // -- the keyspace's side ------------------------------------------------------------------------------------

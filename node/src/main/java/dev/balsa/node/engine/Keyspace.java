@@ -2,8 +2,11 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.shared.Senders;
+import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.engine.shared.SourcePosition;
 import dev.balsa.node.engine.shared.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -51,6 +54,9 @@ public final class Keyspace implements AutoCloseable {
     private final Waiters readers = new Waiters();
     private ClusterState cluster = ClusterState.NONE;
     private final Scripts scripts = new Scripts();
+    private final SlotStates slots = new SlotStates();
+    private final Senders senders = new Senders();
+    private final Loans loans = new Loans();
     private final SourcePosition source = new SourcePosition();
     private final AccessClock accessClock = new AccessClock();
     private final Database[] databases;
@@ -63,7 +69,6 @@ public final class Keyspace implements AutoCloseable {
     private long deadMillis; // keys whose deadline is not after this are dead
     private boolean sawDue;
     private boolean metDead;
-
     private final LongCommand longCommand;
     private final HeldStrings strings;
     private int epoch = 1;
@@ -118,9 +123,9 @@ public final class Keyspace implements AutoCloseable {
         databases[b] = first;
         databases[a].index(a);
         databases[b].index(b);
-        for (int i : new int[] {a, b}) {
-            waiters.changed(i);
-            readers.changed(i);
+        for (Waiters those : new Waiters[] {waiters, readers}) {
+            those.changed(a);
+            those.changed(b);
         }
     }
 
@@ -142,33 +147,28 @@ public final class Keyspace implements AutoCloseable {
 
     /** Whether it matters to somebody that a key changes. */
     boolean isObserved() {
-        return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty();
+        return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || loans.guests().areHere();
     }
 
     /** A key changes: nobody who watches it may believe otherwise, and who waits for it is to be served. */
     void changed(int database, byte[] key, int offset, int length) {
-        if (!marks.isEmpty()) {
-            marks.changed(database, key, offset, length);
-        }
-        if (!waiters.isEmpty()) {
-            waiters.changed(database, key, offset, length);
-        }
-        if (!readers.isEmpty()) {
-            readers.changed(database, key, offset, length);
-        }
+        marks.changed(database, key, offset, length);
+        waiters.changed(database, key, offset, length);
+        readers.changed(database, key, offset, length);
+        loans.guests().changed(database, key, offset, length);
     }
 
     /** As the other, for all keys of a database that is emptied now. */
     void emptied(int database) {
         noteEmptied();
-        if (isObserved()) {
-            marks.changed(database, key -> databases[database].find(key, 0, key.length) != MISSING);
-            waiters.changed(database);
-            readers.changed(database);
-        }
+        marks.changed(database, key -> databases[database].find(key, 0, key.length) != MISSING);
+        waiters.changed(database);
+        readers.changed(database);
+        loans.guests().changed(database);
     }
 
     private void noteEmptied() {
+        slots.emptied();
         if (changes != null) {
             changes.emptied();
         }
@@ -186,6 +186,26 @@ public final class Keyspace implements AutoCloseable {
 
     public void cluster(ClusterState changed) {
         cluster = changed;
+    }
+
+    /** Which slots the group has. */
+    public SlotStates slots() {
+        return slots;
+    }
+
+    /** Who numbers its writes, and what they were answered. */
+    public Senders senders() {
+        return senders;
+    }
+
+    /** What the group has lent, and what became of commands that have borrowed. */
+    public Loans loans() {
+        return loans;
+    }
+
+    /** Removes at most {@code limit} keys of a slot that is not the group's; returns how many. */
+    public int removeKeys(int slot, int limit) {
+        return Database.removeKeys(databases, slot, limit);
     }
 
     /** The server that the group follows, if any. FLUSHALL leaves it alone. */
@@ -206,10 +226,7 @@ public final class Keyspace implements AutoCloseable {
     /** Marks a key as watched by one more; returns the id of the mark ({@link WatchMarks}). */
     public long watch(int database, byte[] key, int offset, int length) {
         int ref = databases[database].find(key, offset, length);
-        long due = 0;
-        if (ref != MISSING) {
-            due = fields.nextChange(Slabs.offset(ref), large::get, logMillis);
-        }
+        long due = ref == MISSING ? 0 : fields.nextChange(Slabs.offset(ref), large::get, logMillis);
         return marks.watch(database, key, offset, length, due, logMillis);
     }
 
@@ -266,9 +283,7 @@ public final class Keyspace implements AutoCloseable {
         if (deadlineMillis == 0 || deadlineMillis > deadMillis) {
             return false;
         }
-        if (deadlineMillis > logMillis) {
-            sawDue = true;
-        }
+        sawDue |= deadlineMillis > logMillis;
         metDead = true;
         return true;
     }
@@ -343,14 +358,12 @@ public final class Keyspace implements AutoCloseable {
 
     /** Removes a live key because memory is full; false if there is none. */
     public boolean evict(int database, byte[] key, int offset, int length) {
-        if (!databases[database].remove(key, offset, length)) {
+        if (slots.hides(KeyHash.slot(key, offset, length)) || !databases[database].remove(key, offset, length)) {
             return false;
         }
         listener.evicted(database, Arrays.copyOfRange(key, offset, offset + length));
         return true;
     }
-
-    // -- commands that fail -------------------------------------------------------------------------------------
 
     /** How often a key was changed, or obtained for change; only whether it has grown is the same on every replica. */
     public long changeCount() {
@@ -413,7 +426,7 @@ public final class Keyspace implements AutoCloseable {
      */
     public boolean reclaim(int limit) {
         settle();
-        int left = leaving.free(limit);
+        int left = leaving.free(limit - slots.sweep(limit, this::removeKeys));
         // What was dropped waits for the view to close: queueing each of its blobs would take memory for nothing.
         while (left > 0 && view == null && !dropped.isEmpty()) {
             left -= dropped.getFirst().free(left);
@@ -422,7 +435,7 @@ public final class Keyspace implements AutoCloseable {
             }
         }
         droppedBytes = dropped.isEmpty() ? 0 : droppedBytes;
-        return !leaving.isEmpty() || (view == null && !dropped.isEmpty());
+        return !slots.left().isEmpty() || !leaving.isEmpty() || (view == null && !dropped.isEmpty());
     }
 
     /** Exact bytes of keys, values and tables. */
@@ -507,13 +520,7 @@ public final class Keyspace implements AutoCloseable {
         epoch++;
         slabs.seal();
         view = new SnapshotView(blobs, large.view(), limits, logMillis, databases);
-        view.fieldsTimed(fieldsTimed);
-        view.marks(marks.toBytes());
-        view.waiters(waiters.toBytes(), waiters.isEmpty());
-        view.cluster(cluster);
-        view.source(source.toBytes());
-        view.scripts(scripts.view());
-        view.longCommand(longCommand.view());
+        view.shared(this, fieldsTimed);
         space.viewOpened();
         leaving.viewOpened();
         return view;

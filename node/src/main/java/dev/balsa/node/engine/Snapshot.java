@@ -34,6 +34,15 @@ public interface Snapshot extends AutoCloseable {
     /** How far another server was followed at that moment; empty: none was. */
     byte[] source();
 
+    /** Which slots the group had; empty: none has ever moved. */
+    byte[] slots();
+
+    /** Who had numbered its writes, and what they were answered; empty: nobody. */
+    byte[] senders();
+
+    /** What was lent to commands in other groups, and what became of those here; empty: there was never any. */
+    byte[] loans();
+
     /** Scripts and functions at that moment. */
     Scripts.View scripts();
 

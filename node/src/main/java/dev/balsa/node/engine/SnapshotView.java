@@ -7,6 +7,7 @@ import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.SlotTable;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -57,6 +58,10 @@ final class SnapshotView implements Snapshot {
     private boolean nobodyWaits = true;
     private ClusterState cluster = ClusterState.NONE;
     private byte[] source = {};
+    private byte[] slots = {};
+    private byte[] senders = {};
+    private byte[] loans = {};
+    private BitSet leftOut = new BitSet();
     private Scripts.View scripts = new Scripts().view();
     private LongCommand.View longCommand = LongCommand.View.NONE;
 
@@ -75,7 +80,7 @@ final class SnapshotView implements Snapshot {
             SlotTable table = databases[i].table();
             sizes[i] = databases[i].size();
             sizesWithDeadline[i] = databases[i].sizeWithDeadline();
-            if (table != null && sizes[i] > 0) {
+            if (table != null && table.size() > 0) {
                 roots[i] = table.roots();
             }
         }
@@ -100,9 +105,37 @@ final class SnapshotView implements Snapshot {
         return limits;
     }
 
-    /** Notes that there are hashes whose fields have deadlines. */
-    void fieldsTimed(boolean are) {
-        fieldsTimed = are;
+    /** Notes what is there beside keys. */
+    void shared(Keyspace of, boolean timed) {
+        fieldsTimed = timed;
+        marks = of.marks().toBytes();
+        waiters = of.waiters().toBytes();
+        nobodyWaits = of.waiters().isEmpty();
+        cluster = of.cluster();
+        source = of.source().toBytes();
+        senders = of.senders().toBytes();
+        loans = of.loans().toBytes();
+        scripts = of.scripts().view();
+        longCommand = of.longCommand().view();
+        if (of.slots().version() != 0) {
+            slots = of.slots().toBytes();
+            leftOut = (BitSet) of.slots().left().clone();
+        }
+    }
+
+    @Override
+    public byte[] slots() {
+        return slots;
+    }
+
+    @Override
+    public byte[] senders() {
+        return senders;
+    }
+
+    @Override
+    public byte[] loans() {
+        return loans;
     }
 
     @Override
@@ -110,18 +143,9 @@ final class SnapshotView implements Snapshot {
         return fieldsTimed;
     }
 
-    void cluster(ClusterState current) {
-        cluster = current;
-    }
-
     @Override
     public ClusterState cluster() {
         return cluster;
-    }
-
-    /** Notes how far another server is followed. */
-    void source(byte[] position) {
-        source = position;
     }
 
     @Override
@@ -129,19 +153,9 @@ final class SnapshotView implements Snapshot {
         return source;
     }
 
-    /** Notes scripts and functions. */
-    void scripts(Scripts.View all) {
-        scripts = all;
-    }
-
     @Override
     public Scripts.View scripts() {
         return scripts;
-    }
-
-    /** Notes what has arrived of a long command. */
-    void longCommand(LongCommand.View arrived) {
-        longCommand = arrived;
     }
 
     @Override
@@ -149,19 +163,9 @@ final class SnapshotView implements Snapshot {
         return longCommand;
     }
 
-    void marks(byte[] all) {
-        marks = all;
-    }
-
     @Override
     public byte[] marks() {
         return marks;
-    }
-
-    /** Notes who waits. */
-    void waiters(byte[] all, boolean nobody) {
-        waiters = all;
-        nobodyWaits = nobody;
     }
 
     @Override
@@ -199,7 +203,9 @@ final class SnapshotView implements Snapshot {
         for (int database = 0; database < roots.length; database++) {
             SlotTable.Roots keys = roots[database];
             for (int slot = 0; keys != null && slot < KeyHash.SLOTS; slot++) {
-                visitSlot(database, keys, slot, entry, visitor);
+                if (!leftOut.get(slot)) {
+                    visitSlot(database, keys, slot, entry, visitor);
+                }
                 keys.forget(slot);
                 pass(database * KeyHash.SLOTS + slot + 1);
             }

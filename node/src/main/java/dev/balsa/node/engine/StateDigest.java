@@ -35,6 +35,15 @@ public record StateDigest(long high, long low, long keys) {
         if (!snapshot.nobodyWaits()) {
             sum.part(snapshot.waiters());
         }
+        if (snapshot.slots().length > 0) {
+            sum.part(snapshot.slots());
+        }
+        if (snapshot.senders().length > 0) {
+            sum.part(snapshot.senders());
+        }
+        if (snapshot.loans().length > 0) {
+            sum.part(snapshot.loans());
+        }
         sum.longCommand(snapshot.longCommand());
         sum.scripts(snapshot.scripts());
         return new StateDigest(sum.high, sum.low, sum.keys);

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -76,7 +77,9 @@ public final class Waiters {
         /** The client is no longer there. */
         GONE,
         /** Another leader, or the same one anew. */
-        TERM
+        TERM,
+        /** Its keys go to another group, and it waits on there. */
+        MOVED
     }
 
     /**
@@ -100,6 +103,13 @@ public final class Waiters {
 
     /** Equal by content. */
     public record Key(int database, ByteBuffer name) {
+        /** The key's name. */
+        public byte[] copy() {
+            byte[] bytes = new byte[name.remaining()];
+            name.duplicate().get(bytes);
+            return bytes;
+        }
+
         private static Key copyOf(int database, byte[] key, int offset, int length) {
             return new Key(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length)));
         }
@@ -229,6 +239,19 @@ public final class Waiters {
         }
     }
 
+    /** Those who wait for a key of these slots are to wait elsewhere. */
+    public void moveAway(BitSet slots) {
+        for (Waiter waiter : List.copyOf(all.sequencedValues())) {
+            for (Key key : waiter.keys) {
+                byte[] name = key.copy();
+                if (slots.get(KeyHash.slot(name, 0, name.length))) {
+                    end(waiter.id, End.MOVED);
+                    break;
+                }
+            }
+        }
+    }
+
     /** The next one that stopped waiting, null if all were given out. */
     public @Nullable Ended nextEnded() {
         return ended.poll();
@@ -238,7 +261,7 @@ public final class Waiters {
 
     /** The key is about to change, or has. */
     void changed(int database, byte[] key, int offset, int length) {
-        if (places.containsKey(new Key(database, ByteBuffer.wrap(key, offset, length)))) {
+        if (!places.isEmpty() && places.containsKey(new Key(database, ByteBuffer.wrap(key, offset, length)))) {
             touched.add(Key.copyOf(database, key, offset, length));
         }
     }
@@ -250,6 +273,11 @@ public final class Waiters {
                 touched.add(key);
             }
         }
+    }
+
+    /** Any key may serve somebody who was passed over. */
+    public void lookAgain() {
+        touched.addAll(places.sequencedKeySet());
     }
 
     /** What the last command has touched serves nobody: it waits itself. */
@@ -306,8 +334,7 @@ public final class Waiters {
     /** Whether what is under the key now may be what is waited for. */
     public boolean serves(Keyspace keyspace, Key key, Topic topic) {
         Database database = keyspace.database(key.database);
-        byte[] name = new byte[key.name.remaining()];
-        key.name.duplicate().get(name);
+        byte[] name = key.copy();
         int ref = database.find(name, 0, name.length);
         return topic.kind.isServedBy(ref == Keyspace.MISSING ? null : database.type(ref));
     }

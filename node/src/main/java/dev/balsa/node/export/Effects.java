@@ -3,9 +3,11 @@ package dev.balsa.node.export;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.Guests;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -76,6 +78,8 @@ public final class Effects implements Witness {
         try {
             if (command.runsScript() || Transaction.isOne(command.spec())) {
                 runWhole(command, call);
+            } else if (Settlement.isOne(command.spec().name()) || command.spec().name().equals("balsa|return")) {
+                runLent(command, call);
             } else if (command.spec().name().startsWith("balsa|") || !out.takes(command)) {
                 // Marks of watched keys and the like are state that no other server has.
                 command.body().run(call);
@@ -100,6 +104,21 @@ public final class Effects implements Witness {
             whole = false;
             out.endWhole();
         }
+    }
+
+    /** No other server has keys on loan: each group tells what is left under its own. */
+    private void runLent(Command command, Call call) throws IOException {
+        runs = true;
+        try {
+            command.body().run(call);
+        } finally {
+            runs = false;
+        }
+        out.beginWhole();
+        for (Guests.Place place : call.keyspace().loans().guests().changed()) {
+            Effect.writeLeft(out, place.database(), place.key(), call.keyspace().database(place.database()));
+        }
+        out.endWhole();
     }
 
     private void runOne(Command command, Call call) throws IOException {

@@ -4,7 +4,9 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandParts;
+import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
+import dev.balsa.node.command.call.NumberedCommands;
 import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
@@ -53,6 +55,7 @@ public final class LogExport {
     private final RespWriter reply = new RespWriter(4096);
     private final Scripting scripting;
     private final Call call;
+    private final NumberedCommands numbered;
     private final ReadyKeys ready;
     private long logMillis;
     private long snapshotIndex;
@@ -63,6 +66,8 @@ public final class LogExport {
     private final UserRights users = new UserRights();
     private final Effects effects;
     private @Nullable DamagedFileException damaged;
+    /** Slots have moved: what came from another group, or went there, is no command of a client. */
+    private boolean onlyTheEnd;
 
     private LogExport(ScriptVerdicts verdicts, Keyspace keyspace, AofOutput out) {
         this.verdicts = verdicts;
@@ -73,7 +78,8 @@ public final class LogExport {
         scripting.witness(effects);
         call = new Call(keyspace, args, reply, scripting);
         keyspace.listener(new Removals());
-        ready = new ReadyKeys(keyspace, keyspace.waiters(), new Nobody(), call.context());
+        numbered = new NumberedCommands(keyspace, new Nobody());
+        ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, call.context());
     }
 
     /**
@@ -107,13 +113,16 @@ public final class LogExport {
      * @throws IOException if anything is damaged or missing: the message names file and offset
      */
     public static Result write(Source source, Path file) throws IOException {
-        ScriptVerdicts verdicts = verdicts(source);
+        Ahead ahead = ahead(source);
         try (SegmentLogReader log = SegmentLogReader.open(source.group().resolve("log"));
                 Keyspace keyspace = new Keyspace(source.databases(), ARENA_BYTES);
                 AofOutput out = new AofOutput(file)) {
-            LogExport export = new LogExport(verdicts, keyspace, out);
+            LogExport export = new LogExport(ahead.verdicts, keyspace, out);
+            export.onlyTheEnd = ahead.slotsMoved;
             export.begin(source, log.firstIndex());
+            export.muteIfSlotsMoved();
             export.entries(log, source.until());
+            export.writeEnd();
             return export.result(out.finish());
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -147,18 +156,32 @@ public final class LogExport {
 
     private void load(SavedSnapshot snapshot) throws IOException {
         Path rdb = snapshot.directory().resolve(SnapshotFiles.FILE);
-        boolean redisReads = RdbReader.namesItsVersion(rdb);
-        if (redisReads) {
-            out.preamble(rdb);
-        }
         logMillis = SnapshotFiles.load(snapshot.directory(), keyspace);
-        if (!redisReads) {
+        onlyTheEnd |= keyspace.slots().version() != 0;
+        if (!onlyTheEnd && RdbReader.namesItsVersion(rdb)) {
+            out.preamble(rdb);
+        } else if (!onlyTheEnd) {
             out.preamble(keyspace, logMillis);
         }
         snapshotIndex = snapshot.lastIndex();
         lastIndex = snapshotIndex;
         members = snapshot.members();
         moveTime(logMillis);
+    }
+
+    private void muteIfSlotsMoved() {
+        if (onlyTheEnd) {
+            scripting.witness(null);
+            keyspace.listener(KeyspaceListener.NONE);
+        }
+    }
+
+    /** Where slots have moved, the file has what was there in the end, and none of what was still on its way. */
+    private void writeEnd() throws IOException {
+        if (onlyTheEnd) {
+            keyspace.slots().emptied();
+            out.preamble(keyspace, logMillis);
+        }
     }
 
     private void entries(SegmentLogReader log, long until) throws IOException {
@@ -196,6 +219,10 @@ public final class LogExport {
             if (entry.hasParts() && !CommandParts.take(keyspace.longCommand(), args)) {
                 continue;
             }
+            if (!numbered.begins(entry)
+                    || CommandSlots.barred(Commands.TABLE, args, keyspace, entry.slotsVersion()) != CommandSlots.HERE) {
+                continue;
+            }
             seed = SeedSequence.ofCommand(entry.seed(), k);
             if (entry.database() >= keyspace.databases()) {
                 throw new IOException("a command in database " + entry.database() + ", but only "
@@ -220,13 +247,20 @@ public final class LogExport {
         Waiters.@Nullable Wish wish = call.wish();
         if (wish != null) {
             keyspace.waiters().forgetTouched();
-            keyspace.waiters().add(database, wish);
+            numbered.waits(keyspace.waiters().add(database, wish));
         }
     }
 
-    /** What the log says of scripts that ran for long: it stands behind them. */
-    private static ScriptVerdicts verdicts(Source source) throws IOException {
+    /**
+     * What has to be known before the log is read from its beginning.
+     *
+     * @param verdicts on scripts that ran for long: they stand behind them
+     */
+    private record Ahead(ScriptVerdicts verdicts, boolean slotsMoved) {}
+
+    private static Ahead ahead(Source source) throws IOException {
         ScriptVerdicts verdicts = new ScriptVerdicts();
+        boolean slotsMoved = false;
         try (SegmentLogReader log = SegmentLogReader.open(source.group().resolve("log"))) {
             // What is damaged behind the last index wanted is not looked at.
             for (long read = log.firstIndex() - 1; read < source.until(); read++) {
@@ -236,10 +270,11 @@ public final class LogExport {
                 }
                 if (record.type() == RecordType.DATA) {
                     verdicts.committed(ByteBuffer.wrap(record.payload()));
+                    slotsMoved |= EntryReader.hasMovedSlots(ByteBuffer.wrap(record.payload()));
                 }
             }
         }
-        return verdicts;
+        return new Ahead(verdicts, slotsMoved);
     }
 
     /** What scripts ask for. */

@@ -1,6 +1,5 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +9,7 @@ final class Batch {
     private static final int COMMANDS = 1024;
     private static final int BYTES = 256 << 10;
 
-    private final Target target;
+    private final GroupTarget target;
     private final String id;
     private final List<byte[]> words = new ArrayList<>();
     private long from;
@@ -19,10 +18,11 @@ final class Batch {
     private int commands;
 
     /** @param id of what the target follows, from {@code offset} on */
-    Batch(Target target, String id, long offset) {
+    Batch(GroupTarget target, String id, long offset) {
         this.target = target;
         this.id = id;
         from = offset;
+        to = offset;
     }
 
     /** @param command empty: only the place and the database change */
@@ -38,12 +38,11 @@ final class Batch {
         to = end;
     }
 
-    void add(long end, int database, Args command) {
-        byte[][] copies = new byte[command.count()][];
-        for (int i = 0; i < copies.length; i++) {
-            copies[i] = command.copy(i);
+    /** The place and the database are these, if it was not there yet. */
+    void reach(long end, int database) {
+        if (to < end) {
+            add(end, database);
         }
-        add(end, database, copies);
     }
 
     boolean isLarge() {

@@ -1,6 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.command.server.SourceCommands;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -12,14 +13,15 @@ import java.util.Locale;
  * Makes commands of a source's stream and has the target take them; what stands between MULTI and EXEC at once. Used by
  * one thread.
  */
-final class Changes {
+final class Changes implements AutoCloseable {
     private static final int FIRST_BYTES = 256 << 10;
     private static final int WAIT_MILLIS = 100;
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
 
     private final Spool spool;
     private final Target target;
-    private final Batch batch;
+    private final SourceMaster master;
+    private final Spread spread;
     private final RespDecoder decoder = new RespDecoder(ANY_SIZE);
     private final Args args = new Args();
     private byte[] bytes = new byte[FIRST_BYTES];
@@ -28,11 +30,15 @@ final class Changes {
     private int database;
     private boolean whole;
 
-    /** @param at where the target stands in the stream */
-    Changes(Spool spool, Target target, Target.Position at) {
+    /**
+     * @param at where the target stands in the stream
+     * @param master whose stream it is
+     */
+    Changes(Spool spool, Target target, Target.Position at, SourceMaster master) throws IOException {
         this.spool = spool;
         this.target = target;
-        batch = new Batch(target, at.id(), at.offset());
+        this.master = master;
+        spread = new Spread(target, at.id(), at.offset());
         offset = at.offset();
         database = at.database();
     }
@@ -58,8 +64,8 @@ final class Changes {
             at += length;
             offset += length;
             command();
-            if (batch.isLarge() && !whole) {
-                batch.send();
+            if (spread.isLarge() && !whole) {
+                spread.send();
             }
             length = at == filled ? 0 : decoder.decode(bytes, at, filled, args);
         }
@@ -69,24 +75,54 @@ final class Changes {
         System.arraycopy(bytes, at, bytes, 0, filled - at);
         filled -= at;
         if (!whole) {
-            batch.send();
+            spread.send();
         }
     }
 
-    private void command() {
+    private void command() throws IOException {
         String word = args.count() == 0 ? "" : args.text(0).toUpperCase(Locale.ROOT);
         switch (word) {
             case "SELECT" -> {
                 database = Integer.parseInt(args.text(1));
-                batch.add(offset, database);
+                spread.add(offset, database);
             }
             case "MULTI", "EXEC" -> {
                 whole = word.equals("MULTI");
-                batch.add(offset, database);
+                spread.add(offset, database);
             }
             // Signs of life, and messages that nobody keeps.
-            case "", "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> batch.add(offset, database);
-            default -> batch.add(offset, database, args);
+            case "", "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> spread.add(offset, database);
+            default -> {
+                Args command = OldForms.dated(word, args, () -> spool.cameMillis(offset));
+                if (master.isAlone()) {
+                    spread.add(offset, database, command);
+                } else {
+                    ofCluster(word, command);
+                }
+            }
         }
+    }
+
+    /** A master of a cluster says these things of its own slots, and they must not reach those of the others. */
+    private void ofCluster(String word, Args command) throws IOException {
+        switch (word) {
+            case "FLUSHALL", "FLUSHDB" -> spread.addToAll(offset, database, Target.word(SourceCommands.EMPTY),
+                    Target.word(word), Target.word(master.slots()));
+            case "FUNCTION" -> {
+                if (master.tellsFunctions()) {
+                    spread.add(offset, database, command);
+                } else {
+                    spread.add(offset, database);
+                }
+            }
+            // A key that comes from another master.
+            case "RESTORE-ASKING" -> throw new SourceMasters.SlotsMovedException();
+            default -> spread.add(offset, database, command);
+        }
+    }
+
+    @Override
+    public void close() {
+        spread.close();
     }
 }

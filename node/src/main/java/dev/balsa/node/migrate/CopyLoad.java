@@ -2,91 +2,123 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.takeover.DumpSlices;
 import dev.balsa.node.takeover.KeyPieces;
 import dev.balsa.node.takeover.RedisData;
-import dev.balsa.node.takeover.Staging;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Brings a source's copy to the target, key by key. A key that is due comes along: the source may have prolonged it
- * since. Used by one thread.
+ * Brings a source's copy, of any size, to the target, key by key. A key that is due comes along: the source may have
+ * prolonged it since. It is read twice, so that one that cannot be taken over changes nothing. Used by one thread.
  */
-final class CopyLoad {
-    private static final int TOLD_KEYS = 1 << 16;
+final class CopyLoad implements AutoCloseable {
+    private static final int TOLD_KEYS = 1 << 18;
 
-    private final Batch batch;
+    private final Path file;
     private final Consumer<String> out;
+    private long all;
+    private int highestDatabase;
+    private int selected;
+    private boolean functionsAreThere;
     private long place;
     private long keys;
 
-    private CopyLoad(Batch batch, Consumer<String> out) {
-        this.batch = batch;
+    /**
+     * @param file that is gone in the end
+     * @param functions whether its functions count
+     */
+    CopyLoad(Path file, boolean functions, Consumer<String> out) {
+        this.file = file;
         this.out = out;
+        functionsAreThere = !functions;
     }
 
-    /** Returns the place behind the last command, which is that of the target. */
-    static long run(Path file, Target target, String id, int databases, Consumer<String> out) throws IOException {
-        Told told = new Told(out);
-        try (Staging copy = Staging.whole(RedisData.at(file), told)) {
-            copy.fitsInto(databases);
-            CopyLoad load = new CopyLoad(new Batch(target, id, 0), out);
-            load.run(copy, told.database);
-            return load.place;
+    /** @throws IOException if it cannot be taken over into so many databases */
+    void check(int databases) throws IOException {
+        DumpSlices.read(file, new Told(), view -> {
+            for (int i = 0; i < view.databases(); i++) {
+                all += view.size(i);
+                highestDatabase = view.size(i) > 0 ? Math.max(highestDatabase, i) : highestDatabase;
+            }
+        });
+        if (highestDatabase >= databases) {
+            throw new UserError("the source has keys in database " + highestDatabase + ", and there are " + databases
+                    + " databases here: say 'databases " + (highestDatabase + 1) + "' in the configuration");
+        }
+    }
+
+    /**
+     * @param from the place that the target has reached
+     * @return the place behind the last command, which is that of the target now
+     */
+    long run(Target target, String id, long from) throws IOException {
+        place = from;
+        try (Spread spread = new Spread(target, id, from)) {
+            DumpSlices.read(file, RedisData.Hearer.NONE, view -> take(view, spread));
+            // A replica's stream goes on in this database, and does not begin with a SELECT.
+            spread.add(++place, selected);
+            spread.send();
+            target.settle();
+        }
+        out.accept("copy       all " + all + " keys are there");
+        return place;
+    }
+
+    private void take(Snapshot view, Spread spread) throws IOException {
+        if (!functionsAreThere) {
+            functionsAreThere = true;
+            for (byte[] code : view.scripts().libraries().values()) {
+                spread.addToAll(++place, 0, word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
+            }
+        }
+        try {
+            view.forEach((database, entry) -> {
+                try {
+                    take(database, entry, spread);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                if (++keys % TOLD_KEYS == 0) {
+                    out.accept("copy       " + keys + " of " + all + " keys");
+                }
+            });
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    /** @param selected the database in which the stream goes on: a replica's does not begin with a SELECT */
-    private void run(Staging copy, int selected) throws IOException {
-        for (byte[] code : copy.libraries()) {
-            add(0, word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
-        }
-        long all = copy.keys();
-        copy.forEach((database, entry) -> {
-            try {
-                take(database, entry);
-                if (++keys % TOLD_KEYS == 0) {
-                    out.accept("copy       " + keys + " of " + all + " keys");
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-        batch.add(++place, selected);
-        batch.send();
-        out.accept("copy       all " + all + " keys are there");
-    }
-
-    private void take(int database, EntryView entry) throws IOException {
+    private void take(int database, EntryView entry, Spread spread) throws IOException {
         byte[] key = new byte[entry.keyLength()];
         MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
         byte[] deadline = word(Long.toString(entry.deadlineMillis()));
         if (KeyPieces.isSmall(entry)) {
-            add(database, word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"), word("REPLACE"));
+            add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"),
+                    word("REPLACE"));
             return;
         }
         KeyPieces.make(entry, key, (commands, _) -> {
             for (byte[][] command : commands) {
-                add(database, command);
+                add(spread, database, key, command);
             }
         });
         if (entry.deadlineMillis() != 0) {
-            add(database, word("PEXPIREAT"), key, deadline);
+            add(spread, database, key, word("PEXPIREAT"), key, deadline);
         }
     }
 
-    private void add(int database, byte[]... command) throws IOException {
-        batch.add(++place, database, command);
-        if (batch.isLarge()) {
-            batch.send();
+    private void add(Spread spread, int database, byte[] key, byte[]... command) throws IOException {
+        spread.add(++place, database, key, command);
+        if (spread.isLarge()) {
+            spread.send();
         }
     }
 
@@ -94,19 +126,17 @@ final class CopyLoad {
         return Target.word(text);
     }
 
+    @Override
+    public void close() throws IOException {
+        Files.deleteIfExists(file);
+    }
+
     /** Hears what the copy says beside its keys. */
-    private static final class Told implements RedisData.Hearer {
-        private final Consumer<String> out;
-        private int database;
-
-        Told(Consumer<String> out) {
-            this.out = out;
-        }
-
+    private final class Told implements RedisData.Hearer {
         @Override
         public void field(String name, byte[] value) {
             if (name.equals("repl-stream-db")) {
-                database = Integer.parseInt(new String(value, StandardCharsets.US_ASCII));
+                selected = Integer.parseInt(new String(value, StandardCharsets.US_ASCII));
             }
         }
 
@@ -119,6 +149,6 @@ final class CopyLoad {
         }
 
         @Override
-        public void moved(Path file, long bytes) {}
+        public void moved(Path of, long bytes) {}
     }
 }

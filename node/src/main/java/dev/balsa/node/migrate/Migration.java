@@ -6,21 +6,28 @@ import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     source --- link ---> spool ---> changes ---> target            where the target stands it knows itself:
- *            \-- copy ---> file  ---> load ------/                   after any break it goes on from there
+ *     master --- link ---> spool ---> changes ---> target             where the target stands it knows itself:
+ *     master --- link ---> spool ---> changes -----/                   after any break it goes on from there
+ *            \-- copies -> files ---> load --------/
  */
 
-/** Follows a running Redis and has a cluster take everything that it does. Used by one thread. */
+/**
+ * Follows a running Redis, of one master or several, and has a cluster take everything that it does. Used by one
+ * thread.
+ */
 public final class Migration {
     private static final int AGAIN_MILLIS = 1_000;
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final String COPY = "copy-";
     private static final int DATABASES = 16;
 
     private final SourceAddress source;
@@ -29,10 +36,14 @@ public final class Migration {
     private final Path directory;
     private final boolean replace;
     private final Consumer<String> out;
+    /** By the slots of the masters whose changes they take. */
+    private final Map<String, Taker> takers = new LinkedHashMap<>();
     private long toldNanos;
+    private boolean reached;
     private boolean follows;
 
     /**
+     * @param source any of its nodes, if it is a cluster
      * @param directory for what comes faster than the target takes it
      * @param replace whether keys of the target may go
      * @param out takes lines for people
@@ -50,21 +61,27 @@ public final class Migration {
     /** Returns when the target follows no longer: it was finished, or given up. */
     public void run() throws IOException, InterruptedException {
         check();
-        boolean reached = false;
-        while (true) {
-            try (SourceLink link = new SourceLink(source, access)) {
-                reached = true;
-                follow(link);
-            } catch (Target.LeftException e) {
-                out.accept("done       " + target + " follows " + source + " no longer");
-                return;
-            } catch (IOException e) {
-                if (!reached) {
-                    throw new IOException(source + ": " + e.getMessage(), e);
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            while (true) {
+                try {
+                    look(masters);
+                } catch (IOException e) {
+                    if (!reached) {
+                        throw e;
+                    }
+                    out.accept("broken     " + e.getMessage() + "; goes on by itself");
                 }
-                out.accept("broken     " + e.getMessage() + "; goes on by itself");
                 Thread.sleep(AGAIN_MILLIS);
             }
+        } catch (Target.LeftException e) {
+            out.accept("done       " + target + " follows " + source + " no longer");
+        } catch (SourceMasters.SlotsMovedException e) {
+            stop();
+            target.spoil();
+            throw new UserError("slots have moved from master to master at the source, and what was done in which "
+                    + "order is not known: give the same command again when no more move. It begins with a new copy");
+        } finally {
+            stop();
         }
     }
 
@@ -73,67 +90,144 @@ public final class Migration {
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw new UserError(directory + " is no directory to write to: name another one with --spool");
         }
-        long groups = target.info("balsa_groups").lines().filter(line -> line.startsWith("group")).count();
-        if (groups > 1) {
-            throw new UserError(target + " has " + groups + " groups, and only a cluster of one group can follow a "
-                    + "running Redis. 'balsa import' takes a dump into any");
-        }
         String keys = target.info("keyspace");
         if (!replace && target.where().id().isEmpty() && keys.contains("keys=")) {
             throw new UserError(target + " has keys already, which would all go: say --replace if they may");
         }
     }
 
-    private void follow(SourceLink link) throws IOException, InterruptedException {
-        Target.Position at = target.where();
-        if (follows && at.id().isEmpty()) {
-            throw new Target.LeftException();
+    /** Follows every master that is not followed yet, or no more. */
+    private void look(SourceMasters all) throws IOException, InterruptedException {
+        List<SourceMaster> masters = all.ask();
+        if (!takers.isEmpty() && !masters.stream().map(SourceMaster::slots).toList().containsAll(takers.keySet())) {
+            throw new SourceMasters.SlotsMovedException();
         }
-        boolean known = !at.id().isEmpty() && !at.id().startsWith(COPY);
-        SourceLink.Answer answer = link.follow(known ? at.id() : "", at.offset());
-        if (!answer.copy()) {
-            out.accept("following  from " + answer.offset() + " on, where " + target + " stands");
-            at = answer.id().equals(at.id()) ? at : target.move(at.id(), at.offset(), answer.id(), at.offset());
-            changes(link, at, null, answer);
-            return;
+        IOException broken = null;
+        for (SourceMaster master : masters) {
+            try {
+                Taker taker = takers.get(master.slots());
+                SourceStream copy = taker != null && isAtIt(master, taker) ? null : follow(master);
+                if (copy != null) {
+                    copy(all, masters, master, copy);
+                    return;
+                }
+            } catch (IOException e) {
+                // The others are followed all the same: what they keep for us is not much.
+                broken = new IOException(master.address() + ": " + e.getMessage(), e);
+            }
         }
-        Path file = Files.createTempFile(directory, "copy-", ".rdb");
+        if (broken != null) {
+            throw broken;
+        }
+        tell("following  " + takers.values().stream().mapToLong(Taker::bytesBehind).sum() + " bytes behind, at "
+                + String.join(" ", takers.values().stream().map(taker -> "" + taker.offset()).toList()));
+    }
+
+    private boolean isAtIt(SourceMaster master, Taker taker) throws IOException {
         try {
-            out.accept("copy       begins; " + source + " writes it");
-            link.copy(file, bytes -> tell("copy       " + (bytes >> 20) + " MB have come"));
-            changes(link, at, file, answer);
-        } finally {
-            Files.deleteIfExists(file);
+            taker.check();
+            return true;
+        } catch (IOException e) {
+            takers.remove(master.slots());
+            taker.close();
+            throw e;
         }
     }
 
-    /** Reads the stream in a thread of its own, from now on: the source waits for nobody. */
-    private void changes(SourceLink link, Target.Position at, @Nullable Path copy, SourceLink.Answer answer)
+    /** Goes on where the target stands. If that cannot be, returns what begins with a copy. */
+    private @Nullable SourceStream follow(SourceMaster master) throws IOException {
+        Target.Position at;
+        SourceStream stream;
+        try (Target mine = target.of(master)) {
+            at = mine.where();
+            if (follows && at.id().isEmpty()) {
+                throw new Target.LeftException();
+            }
+            boolean known = !at.id().isEmpty() && !at.id().startsWith(Target.PART);
+            stream = new SourceStream(master.address(), access, known ? SourceMaster.id(at.id()) : "", at.offset());
+        }
+        reached = true;
+        if (stream.answer().copy()) {
+            return stream;
+        }
+        out.accept("following  " + (master.isAlone() ? "" : master.address() + " ") + "from " + stream.answer().offset()
+                + " on, where " + target + " stands");
+        stream.read(directory);
+        take(master, stream, at);
+        return null;
+    }
+
+    private void take(SourceMaster master, SourceStream stream, Target.Position at) throws IOException {
+        Target mine = target.of(master);
+        try {
+            // After a failover of the source the stream has another name.
+            String name = master.name(stream.answer().id());
+            if (!name.equals(at.id())) {
+                mine.rename(at.id(), name);
+            }
+            takers.put(master.slots(), new Taker(master, stream, mine,
+                    new Target.Position(name, at.offset(), at.database())));
+            follows = true;
+        } catch (IOException | RuntimeException e) {
+            stream.close();
+            mine.close();
+            throw e;
+        }
+    }
+
+    /** One master sends a copy and the others can: all of them begin anew. */
+    private void copy(SourceMasters all, List<SourceMaster> masters, SourceMaster first, SourceStream stream)
             throws IOException, InterruptedException {
-        try (Spool spool = new Spool(directory, answer.offset())) {
-            Thread reader = Thread.ofPlatform().daemon().name("balsa-source").start(() -> read(link, spool));
-            Thread speaker = Thread.ofVirtual().start(() -> speak(link, spool));
-            try {
-                Target.Position now = copy == null ? at : load(copy, at, answer);
-                follows = true;
-                Changes changes = new Changes(spool, target, now);
-                while (true) {
-                    changes.take();
-                    tell("following  " + (spool.end() - changes.offset()) + " bytes behind, at " + changes.offset());
+        stop();
+        Map<SourceMaster, SourceStream> streams = new LinkedHashMap<>();
+        streams.put(first, stream);
+        List<CopyLoad> loads = new ArrayList<>();
+        boolean followed = false;
+        try {
+            all.checkSettled(masters);
+            for (SourceMaster master : masters) {
+                SourceStream one = streams.get(master);
+                if (one == null) {
+                    one = new SourceStream(master.address(), access, "", 0);
+                    streams.put(master, one);
                 }
-            } finally {
-                link.close();
-                speaker.interrupt();
-                reader.join();
+                Path file = Files.createTempFile(directory, "copy-", ".rdb");
+                loads.add(new CopyLoad(file, master.tellsFunctions(), out));
+                out.accept("copy       begins; " + master.address() + " writes it");
+                one.link().copy(file, bytes -> tell("copy       " + (bytes >> 20) + " MB have come"));
+                one.read(directory);
+            }
+            load(loads, streams);
+            for (Map.Entry<SourceMaster, SourceStream> one : streams.entrySet()) {
+                try (Target mine = target.of(one.getKey())) {
+                    take(one.getKey(), one.getValue(), mine.where());
+                }
+            }
+            followed = true;
+        } finally {
+            if (!followed) {
+                streams.values().forEach(SourceStream::close);
+            }
+            for (CopyLoad load : loads) {
+                load.close();
             }
         }
     }
 
-    private Target.Position load(Path copy, Target.Position before, SourceLink.Answer answer) throws IOException {
-        String id = COPY + UUID.randomUUID();
-        var _ = target.begin(before.id(), id);
-        long place = CopyLoad.run(copy, target, id, databases(), out);
-        return target.move(id, place, answer.id(), answer.offset());
+    private void load(List<CopyLoad> copies, Map<SourceMaster, SourceStream> streams) throws IOException {
+        int databases = databases();
+        for (CopyLoad copy : copies) {
+            copy.check(databases);
+        }
+        String id = Target.PART + UUID.randomUUID();
+        target.begin(id);
+        long place = 0;
+        for (CopyLoad copy : copies) {
+            place = copy.run(target, id, place);
+        }
+        Map<String, Long> places = new LinkedHashMap<>();
+        streams.forEach((master, stream) -> places.put(master.name(stream.answer().id()), stream.answer().offset()));
+        target.copied(id, place, places);
     }
 
     private int databases() throws IOException {
@@ -141,27 +235,9 @@ public final class Migration {
                 && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
     }
 
-    private static void read(SourceLink link, Spool spool) {
-        byte[] bytes = new byte[256 << 10];
-        try {
-            while (true) {
-                spool.add(bytes, link.read(bytes));
-            }
-        } catch (IOException e) {
-            spool.end(e);
-        }
-    }
-
-    /** Without a word each second the source takes us for gone. */
-    private static void speak(SourceLink link, Spool spool) {
-        try {
-            while (true) {
-                link.acknowledge(spool.end());
-                Thread.sleep(AGAIN_MILLIS);
-            }
-        } catch (IOException | InterruptedException e) {
-            // The reader hears of the one, and the other is the end.
-        }
+    private void stop() {
+        takers.values().forEach(Taker::close);
+        takers.clear();
     }
 
     private void tell(String line) {

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
  * Follows a Redis as its replicas do. Between its replies and before the copy it sends line feeds, for minutes maybe:
  * signs of life. Used by one thread; another one may {@link #acknowledge}.
  */
-final class SourceLink implements AutoCloseable {
+public final class SourceLink implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
     /** It says something each ten seconds, or is gone. */
     private static final int SILENCE_MILLIS = 60_000;
@@ -41,9 +41,9 @@ final class SourceLink implements AutoCloseable {
      * @param id of the stream
      * @param offset of the stream, where it goes on behind the copy
      */
-    record Answer(boolean copy, String id, long offset) {}
+    public record Answer(boolean copy, String id, long offset) {}
 
-    SourceLink(SourceAddress address, Access access) throws IOException {
+    public SourceLink(SourceAddress address, Access access) throws IOException {
         Socket plain = new Socket();
         try {
             plain.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
@@ -67,7 +67,10 @@ final class SourceLink implements AutoCloseable {
         }
     }
 
-    private static String good(String line) {
+    private static String good(String line) throws IOException {
+        if (line.startsWith("-LOADING") || line.startsWith("-NOMASTERLINK") || line.startsWith("-MASTERDOWN")) {
+            throw new IOException("the source says: " + line.substring(1));
+        }
         if (line.startsWith("-")) {
             throw new UserError("the source says: " + line.substring(1));
         }
@@ -89,6 +92,11 @@ final class SourceLink implements AutoCloseable {
         out.flush();
     }
 
+    /** Tells it something that it has to know. */
+    public void tell(String... words) throws IOException {
+        good(ask(words));
+    }
+
     /** The next line that is not empty. */
     private String line() throws IOException {
         StringBuilder line = new StringBuilder();
@@ -108,14 +116,12 @@ final class SourceLink implements AutoCloseable {
     }
 
     /** Asks for what follows {@code offset} of a stream; an empty id: for everything. */
-    Answer follow(String id, long offset) throws IOException {
+    public Answer follow(String id, long offset) throws IOException {
         String line = id.isEmpty() ? ask("PSYNC", "?", "-1") : ask("PSYNC", id, Long.toString(offset + 1));
-        if (line.startsWith("-NOMASTERLINK") || line.startsWith("-LOADING")) {
-            throw new IOException("the source says: " + line.substring(1));
-        }
         String[] words = good(line).split(" ", -1);
         if (words[0].equals("+CONTINUE")) {
-            return new Answer(false, words.length > 1 ? words[1] : id, offset);
+            return new Answer(false, words.length > 1 ? words[1] : id,
+                    words.length > 2 ? Long.parseLong(words[2]) : offset);
         }
         if (!words[0].equals("+FULLRESYNC") || words.length < 3) {
             throw new UserError("the source does not let others follow it: " + line);
@@ -125,26 +131,36 @@ final class SourceLink implements AutoCloseable {
 
     /** Writes the copy, which comes first, to a file. */
     void copy(Path file, LongConsumer progress) throws IOException {
-        String head = line();
         try (OutputStream into = Files.newOutputStream(file)) {
-            if (head.startsWith(UNTIL_MARK)) {
-                copyUntil(head.substring(UNTIL_MARK.length()).getBytes(StandardCharsets.ISO_8859_1), into, progress);
-                return;
-            }
-            if (!head.startsWith("$")) {
-                throw new IOException("the source sends no copy: " + head);
-            }
-            byte[] buffer = new byte[BUFFER_BYTES];
-            long length = Long.parseLong(head.substring(1));
-            for (long done = 0; done < length; progress.accept(done)) {
-                int read = in.read(buffer, 0, (int) Math.min(buffer.length, length - done));
-                if (read < 0) {
-                    throw new EOFException("the source has closed the connection in the middle of its copy");
-                }
-                into.write(buffer, 0, read);
-                done += read;
-            }
+            copy(into, progress);
         }
+    }
+
+    /** Writes the copy, which comes first. */
+    public void copy(OutputStream into, LongConsumer progress) throws IOException {
+        String head = line();
+        if (head.startsWith(UNTIL_MARK)) {
+            copyUntil(head.substring(UNTIL_MARK.length()).getBytes(StandardCharsets.ISO_8859_1), into, progress);
+            return;
+        }
+        if (!head.startsWith("$")) {
+            throw new IOException("the source sends no copy: " + head);
+        }
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long length = Long.parseLong(head.substring(1));
+        for (long done = 0; done < length; progress.accept(done)) {
+            int read = in.read(buffer, 0, (int) Math.min(buffer.length, length - done));
+            if (read < 0) {
+                throw new EOFException("the source has closed the connection in the middle of its copy");
+            }
+            into.write(buffer, 0, read);
+            done += read;
+        }
+    }
+
+    /** All that comes before it closes the connection. */
+    public byte[] rest() throws IOException {
+        return in.readAllBytes();
     }
 
     /** A copy whose length nobody knew ends with a mark, which may come in two pieces. */
@@ -173,7 +189,7 @@ final class SourceLink implements AutoCloseable {
     }
 
     /** Waits for more of the stream; returns how many bytes came. */
-    int read(byte[] into) throws IOException {
+    public int read(byte[] into) throws IOException {
         int read = in.read(into);
         if (read < 0) {
             throw new EOFException("the source has closed the connection");
@@ -182,7 +198,7 @@ final class SourceLink implements AutoCloseable {
     }
 
     /** Says how much of the stream has come. Any thread. */
-    void acknowledge(long offset) throws IOException {
+    public void acknowledge(long offset) throws IOException {
         send("REPLCONF", "ACK", Long.toString(offset));
     }
 

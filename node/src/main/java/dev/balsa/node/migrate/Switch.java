@@ -5,6 +5,8 @@ import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -32,47 +34,97 @@ public final class Switch {
         this.out = out;
     }
 
+    /**
+     * One master of the source.
+     *
+     * @param name what the target calls its stream
+     * @param fence how many replicas it wanted for a write
+     */
+    private record Side(SourceMaster master, RespClient client, Target target, String name, String fence) {}
+
     public void run() throws IOException, InterruptedException {
-        Target.Position at = target.where();
-        if (at.id().isEmpty()) {
-            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
-        }
-        try (RespClient client = RespClient.open(source.toString(), access, TIMEOUT_MILLIS)) {
-            long since = System.nanoTime();
-            client.ask("CLIENT", "PAUSE", Long.toString(PAUSE_MILLIS), "WRITE");
-            try {
-                await(client, at.id(), since);
-                fence(client, at.id());
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
-                out.accept(target + " takes writes now, after " + millis + " ms without; " + source
-                        + " refuses them (min-replicas-to-write)");
-            } finally {
-                client.ask("CLIENT", "UNPAUSE");
+        List<Side> sides = new ArrayList<>();
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            for (SourceMaster master : masters.ask()) {
+                RespClient client = RespClient.open(master.address().toString(), access, TIMEOUT_MILLIS);
+                Target mine = target.of(master);
+                sides.add(new Side(master, client, mine, mine.where().id(), fenced(client)));
+            }
+            if (sides.stream().anyMatch(side -> side.name().isEmpty())) {
+                goOn(sides);
+                return;
+            }
+            run(sides);
+        } finally {
+            for (Side side : sides) {
+                side.client().close();
+                side.target().close();
             }
         }
     }
 
-    /** The source takes no writes before the target does: a client that has not moved yet would lose them. */
-    private void fence(RespClient client, String id) throws IOException {
-        String before = client.ask("CONFIG", "GET", FENCE) instanceof RespReply.Array(var items) && items.size() == 2
-                && items.get(1) instanceof RespReply.Bulk value ? value.text() : "0";
-        client.ask("CONFIG", "SET", FENCE, NEVER);
+    private void run(List<Side> sides) throws IOException, InterruptedException {
+        long since = System.nanoTime();
         try {
-            var _ = target.end(id);
+            for (Side side : sides) {
+                side.client().ask("CLIENT", "PAUSE", Long.toString(PAUSE_MILLIS), "WRITE");
+            }
+            for (Side side : sides) {
+                await(side, since);
+            }
+            fence(sides);
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+            out.accept(target + " takes writes now, after " + millis + " ms without; " + source
+                    + " refuses them (min-replicas-to-write)");
+        } finally {
+            for (Side side : sides) {
+                side.client().ask("CLIENT", "UNPAUSE");
+            }
+        }
+    }
+
+    /** Some groups take writes already: the others have all that there was, and are to do so, too. */
+    private void goOn(List<Side> sides) throws IOException {
+        if (!target.isFollowing() || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
+            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
+        }
+        target.end();
+        out.accept(target + " takes writes now");
+    }
+
+    private static String fenced(RespClient client) throws IOException {
+        return client.ask("CONFIG", "GET", FENCE) instanceof RespReply.Array(var items) && items.size() == 2
+                && items.get(1) instanceof RespReply.Bulk value ? value.text() : "0";
+    }
+
+    /** The source takes no writes before the target does: a client that has not moved yet would lose them. */
+    private void fence(List<Side> sides) throws IOException {
+        try {
+            for (Side side : sides) {
+                side.client().ask("CONFIG", "SET", FENCE, NEVER);
+            }
+            target.end(sides.getFirst().name());
         } catch (IOException | RuntimeException e) {
-            client.ask("CONFIG", "SET", FENCE, before);
+            if (target.where().id().isEmpty()) {
+                throw new UserError(target + " takes writes by a part of its groups, and " + source
+                        + " refuses them: give the same command again. " + e.getMessage());
+            }
+            for (Side side : sides) {
+                side.client().ask("CONFIG", "SET", FENCE, side.fence());
+            }
             throw e;
         }
     }
 
-    /** Waits until the target has the source's last write. */
-    private void await(RespClient client, String id, long since) throws IOException, InterruptedException {
-        String info = ((RespReply.Bulk) client.ask("INFO", "replication")).text();
-        if (!field(info, "master_replid").equals(id)) {
-            throw new UserError(target + " does not follow " + source + ", or has no more than a part of its copy yet");
+    /** Waits until the target has the master's last write. */
+    private void await(Side side, long since) throws IOException, InterruptedException {
+        String info = ((RespReply.Bulk) side.client().ask("INFO", "replication")).text();
+        if (!side.master().name(field(info, "master_replid")).equals(side.name())) {
+            throw new UserError(target + " does not follow " + side.master().address()
+                    + ", or has no more than a part of its copy yet");
         }
         long last = Long.parseLong(field(info, "master_repl_offset"));
-        while (target.where().offset() < last) {
+        while (side.target().where().offset() < last) {
             if (System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS / 2)) {
                 throw new UserError(target + " is too far behind: is 'balsa migrate' running? Nothing has changed");
             }

@@ -2,42 +2,57 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ClusterReport;
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
-/**
- * The cluster that takes the data over. It knows how far it is, so everything may be said to it again whose outcome is
- * unknown. Used by one thread.
+/*
+ *     source    SET {a}1   SET {b}1   SET {a}2   SET {c}1
+ *     group 0   ---------------------------------->            each group stands somewhere in the source's stream:
+ *     group 1   ------------>                                  who goes on begins where the last one is, and the
+ *     group 2   ----------------------->                       others pass over what they have
  */
+
+/** The cluster that takes the data over, group by group. Used by one thread. */
 public final class Target implements AutoCloseable {
+    /** What a group follows while it has no more than a part of a copy begins so. */
+    static final String PART = "copy-";
+
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
-    private static final int IN_FLIGHT_MAX = 8;
-    private static final int PAUSE_MILLIS = 300;
-    private static final Set<String> PASSING =
-            Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY", "NOMASTERLINK");
-    /** Any key of the only group. */
     private static final String KEY = "balsa-migrate";
 
     private final String address;
     private final Access access;
-    private @Nullable RespClient client;
-    private boolean reached;
-    private final ArrayDeque<byte[][]> unanswered = new ArrayDeque<>();
-    /** How many of them have left over this connection. */
-    private int sent;
+    private final Predicate<String> mine;
+    private final List<Group> groups = new ArrayList<>();
 
     public Target(String address, Access access) {
+        this(address, access, _ -> true);
+    }
+
+    /** @param mine whether a stream of this name is what it is asked for */
+    private Target(String address, Access access, Predicate<String> mine) {
         this.address = address;
         this.access = access;
+        this.mine = mine;
+    }
+
+    /** The same cluster, as it follows one master of a source; to be closed, too. */
+    Target of(SourceMaster master) {
+        return new Target(address, access, master::has);
     }
 
     /**
@@ -47,6 +62,9 @@ public final class Target implements AutoCloseable {
      * @param database that was selected last
      */
     public record Position(String id, long offset, int database) {}
+
+    /** One of its groups. */
+    record Group(int id, BitSet slots, GroupTarget target) {}
 
     /** It follows nothing any more, or something else: who brought changes is done. */
     static final class LeftException extends RuntimeException {
@@ -59,77 +77,144 @@ public final class Target implements AutoCloseable {
         return address;
     }
 
-    public Position where() throws IOException {
-        return follow("WHERE");
+    static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Empties it and follows {@code id} from 0 on, if it follows {@code before} or nothing now. */
-    Position begin(String before, String id) throws IOException {
-        return follow("BEGIN", before.isEmpty() ? "-" : before, id);
-    }
-
-    /** It has what it has, under another id and offset. */
-    Position move(String id, long offset, String newId, long newOffset) throws IOException {
-        return follow("MOVE", id, Long.toString(offset), newId, Long.toString(newOffset));
-    }
-
-    /** Clients may write from now on. */
-    public Position end(String id) throws IOException {
-        return follow("END", id);
-    }
-
-    private Position follow(String... words) throws IOException {
-        String[] all = new String[words.length + 3];
-        all[0] = "BALSA";
-        all[1] = "FOLLOW";
-        all[2] = KEY;
-        System.arraycopy(words, 0, all, 3, words.length);
-        List<RespReply> parts = ((RespReply.Array) ask(all)).items();
-        return new Position(((RespReply.Bulk) parts.get(0)).text(), ((RespReply.Int) parts.get(1)).value(),
-                (int) ((RespReply.Int) parts.get(2)).value());
-    }
-
-    /** Has it take changes, soon: the next ones need not wait for that. */
-    void apply(String id, long from, List<byte[]> changes) throws IOException {
-        byte[][] words = new byte[changes.size() + 5][];
-        words[0] = word("BALSA");
-        words[1] = word("APPLY");
-        words[2] = word(KEY);
-        words[3] = word(id);
-        words[4] = word(Long.toString(from));
-        for (int i = 0; i < changes.size(); i++) {
-            words[i + 5] = changes.get(i);
-        }
-        if (unanswered.size() == IN_FLIGHT_MAX) {
-            until(this::hear);
-        }
-        unanswered.add(words);
-        until(() -> {
-            RespClient open = client();
-            if (sent < unanswered.size()) {
-                open.send(words);
-                sent++;
+    /** Those that have slots; none come or go while they follow. */
+    List<Group> groups() throws IOException {
+        if (groups.isEmpty()) {
+            try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
+                for (ClusterMap.Group group : ClusterReport.map(client, address).groups()) {
+                    BitSet slots = group.slotSet();
+                    if (!slots.isEmpty()) {
+                        groups.add(new Group(group.id(), slots, new GroupTarget(address, access, keyIn(slots), mine)));
+                    }
+                }
             }
-        });
+        }
+        return groups;
+    }
+
+    private static String keyIn(BitSet slots) {
+        String key = KEY;
+        for (int i = 0; !slots.get(Slots.slot(word(key), 0, key.length())); i++) {
+            key = KEY + i;
+        }
+        return key;
+    }
+
+    private GroupTarget any() throws IOException {
+        return groups().getFirst().target();
+    }
+
+    /** Something that a group is asked. */
+    private interface Question<T> {
+        T ask(GroupTarget group) throws IOException;
+    }
+
+    /** Asks all groups at once: writers wait while a migration ends. */
+    private <T> List<T> each(Question<T> question) throws IOException {
+        if (groups().size() == 1) {
+            return List.of(question.ask(any()));
+        }
+        List<T> answers = new ArrayList<>();
+        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<T>> asked =
+                    groups.stream().map(group -> all.submit(() -> question.ask(group.target()))).toList();
+            for (Future<T> one : asked) {
+                answers.add(one.get());
+            }
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException why) {
+                throw why;
+            }
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UserError("interrupted");
+        }
+        return answers;
+    }
+
+    /** Where it stands with all its groups: where the last one is. */
+    public Position where() throws IOException {
+        List<Position> all = each(GroupTarget::where);
+        Position least = all.getFirst();
+        for (Position at : all) {
+            if (least.id().isEmpty() || at.id().isEmpty()) {
+                return new Position("", 0, 0);
+            }
+            if (!at.id().equals(least.id())) {
+                least = new Position(PART, 0, 0);
+            } else if (at.offset() < least.offset()) {
+                least = at;
+            }
+        }
+        return least;
+    }
+
+    /** Empties it and follows {@code id} from 0 on. */
+    void begin(String id) throws IOException {
+        for (Group group : groups()) {
+            var _ = group.target().begin(id);
+        }
+    }
+
+    /** All groups have the whole copy: they are where the source's streams go on, each by its name. */
+    void copied(String id, long place, Map<String, Long> streams) throws IOException {
+        for (Group group : groups()) {
+            group.target().move(id, place, streams);
+        }
+    }
+
+    /** What it has is no more than a part of a copy, whatever it follows. */
+    void spoil() throws IOException {
+        for (Group group : groups()) {
+            Position first = group.target().streams().getFirst();
+            group.target().move(first.id(), first.offset(), Map.of(PART + "spoilt", first.offset()));
+        }
+    }
+
+    /** What it follows has another name now. */
+    void rename(String id, String newId) throws IOException {
+        for (Group group : groups()) {
+            Position at = group.target().where();
+            if (at.id().equals(id)) {
+                group.target().move(id, at.offset(), Map.of(newId, at.offset()));
+            }
+        }
+    }
+
+    /** Whether any of its groups follows something. */
+    public boolean isFollowing() throws IOException {
+        return each(GroupTarget::streams).stream().anyMatch(all -> !all.getFirst().id().isEmpty());
+    }
+
+    /** Clients may write from now on, whatever it follows. */
+    public void end() throws IOException {
+        var _ = each(group -> group.end(group.streams().getFirst().id()));
+    }
+
+    /** Clients may write from now on, if it follows that. */
+    void end(String id) throws IOException {
+        if (!each(group -> group.end(id)).stream().allMatch(at -> at.id().isEmpty())) {
+            throw new UserError(this + " follows another stream by now: once more, please");
+        }
     }
 
     /** Returns when it has taken all changes. */
     void settle() throws IOException {
-        while (!unanswered.isEmpty()) {
-            until(this::hear);
+        for (Group group : groups()) {
+            group.target().settle();
         }
     }
 
-    private void hear() throws IOException {
-        if (!unanswered.isEmpty()) {
-            good(client().receive());
-            unanswered.remove();
-            sent--;
-        }
-    }
-
-    static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+    /** A connection by which it can be followed itself. */
+    SourceLink link() throws IOException {
+        int colon = address.lastIndexOf(':');
+        return new SourceLink(new SourceAddress(address.substring(0, colon),
+                Integer.parseInt(address.substring(colon + 1)), access.user(), access.tls() != null), access);
     }
 
     /** A section of INFO. */
@@ -139,95 +224,16 @@ public final class Target implements AutoCloseable {
 
     /** A reply that is no error; what passes is waited for. */
     public RespReply ask(String... words) throws IOException {
-        byte[][] bytes = new byte[words.length][];
-        for (int i = 0; i < words.length; i++) {
-            bytes[i] = word(words[i]);
-        }
-        return ask(bytes);
+        return any().ask(words);
     }
 
-    private RespReply ask(byte[]... words) throws IOException {
-        settle();
-        RespReply[] reply = new RespReply[1];
-        until(() -> {
-            RespClient open = client();
-            open.send(words);
-            reply[0] = good(open.receive());
-        });
-        return Objects.requireNonNull(reply[0]);
-    }
-
-    /** Something that may be done again. */
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    /** Does it until it is done, over other connections if need be. */
-    private void until(Step step) throws IOException {
-        long since = System.nanoTime();
-        while (true) {
-            try {
-                step.run();
-                return;
-            } catch (IOException e) {
-                close();
-                if (!reached) {
-                    throw e;
-                }
-                if (System.nanoTime() - since > PATIENCE_NANOS) {
-                    throw new UserError(address + ": " + e.getMessage());
-                }
-                pause();
-            }
-        }
-    }
-
-    /** @throws IOException if the error passes */
-    private RespReply good(RespReply reply) throws IOException {
-        if (!(reply instanceof RespReply.Error(String line))) {
-            return reply;
-        }
-        if (line.contains("does not follow that")) {
-            unanswered.clear();
-            sent = 0;
-            throw new LeftException();
-        }
-        if (!PASSING.contains(line.split(" ", 2)[0])) {
-            throw new UserError(address + " says: " + line);
-        }
-        throw new IOException(line);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UserError("interrupted");
-        }
-    }
-
-    private RespClient client() throws IOException {
-        RespClient open = client;
-        if (open == null) {
-            open = RespClient.open(address, access, TIMEOUT_MILLIS);
-            client = open;
-            reached = true;
-            // What it has taken of these it passes over.
-            for (byte[][] words : unanswered) {
-                open.send(words);
-                sent++;
-            }
-        }
-        return open;
+    /** Has it run commands, which may happen twice; their replies are no errors. */
+    List<RespReply> all(List<byte[][]> commands) throws IOException {
+        return any().all(commands);
     }
 
     @Override
     public void close() {
-        if (client != null) {
-            client.close();
-            client = null;
-            sent = 0;
-        }
+        groups.forEach(group -> group.target().close());
     }
 }

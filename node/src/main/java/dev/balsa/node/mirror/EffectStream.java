@@ -2,13 +2,17 @@ package dev.balsa.node.mirror;
 
 import dev.balsa.proto.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /*
  * All groups write into one stream, whole entries at a time. A copy of everything is a view of each group, and views
@@ -29,15 +33,24 @@ final class EffectStream {
     private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
     private static final int PIECE_BYTES = 64 << 10;
     private static final int ID_BYTES = 20;
+    /**
+     * What a PING says that stands behind the state of a moment: milliseconds since 1970 follow, and then of each group
+     * the last entry, {@code :0=18234,1=99120}.
+     */
+    public static final String MOMENT = "balsa:";
 
-    private final List<Follower> followers = new CopyOnWriteArrayList<>();
-    private final IdentityHashMap<Object, RespWriter> held = new IdentityHashMap<>();
+    private final List<StreamReader> followers = new CopyOnWriteArrayList<>();
+    private final IdentityHashMap<Object, HeldEffects> held = new IdentityHashMap<>();
+    private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
     private String id = newId();
     private long first;
     private long end;
     private long ringBytes;
+    private long marked;
+    private long redisFrom;
     private int generation;
+    private volatile boolean stoodBy;
 
     private static String newId() {
         byte[] bytes = new byte[ID_BYTES];
@@ -51,7 +64,7 @@ final class EffectStream {
     }
 
     /** Those who read it. */
-    List<Follower> followers() {
+    List<StreamReader> followers() {
         return followers;
     }
 
@@ -63,6 +76,15 @@ final class EffectStream {
         return end;
     }
 
+    /** Whether each entry is to be understood by itself. */
+    boolean isStoodBy() {
+        return stoodBy;
+    }
+
+    void standBy(boolean wanted) {
+        stoodBy = wanted;
+    }
+
     /** Grows with each {@link #restart}. */
     synchronized int generation() {
         return generation;
@@ -70,17 +92,33 @@ final class EffectStream {
 
     // -- writing --------------------------------------------------------------------------------------------------
 
-    /** Takes what an entry did; {@code writer} is who may be held. */
-    void append(Object writer, RespWriter effects) {
+    /**
+     * Takes what an entry did, maybe nothing.
+     *
+     * @param writer who may be held
+     * @param before index of the entry before it
+     */
+    void append(Object writer, RespWriter effects, long before) {
         synchronized (this) {
-            RespWriter waiting = held.get(writer);
+            places.told(writer, before);
+            HeldEffects waiting = held.get(writer);
             if (waiting != null) {
-                waiting.raw(effects.array(), 0, effects.length());
+                waiting.add(effects, before);
                 return;
             }
+            long from = end;
             add(effects.array(), effects.length());
+            places.add(writer, from, end, Long.MAX_VALUE);
         }
-        followers.forEach(Follower::wake);
+        if (effects.length() > 0) {
+            followers.forEach(StreamReader::wake);
+        }
+    }
+
+    private void add(Object writer, HeldEffects.Entry entry) {
+        long from = end;
+        add(entry.effects(), entry.effects().length);
+        places.add(writer, from, end, entry.index());
     }
 
     private void add(byte[] bytes, int length) {
@@ -101,7 +139,7 @@ final class EffectStream {
     /** Drops what nobody needs; who needs too much is cut. */
     private void forget() {
         long needed = end - ringBytes;
-        for (Follower follower : List.copyOf(followers)) {
+        for (StreamReader follower : List.copyOf(followers)) {
             long unread = end - follower.position();
             if (unread > HEAP_BYTES_MAX || follower.isTooFarBehind(unread)) {
                 follower.cut(unread + " bytes of changes wait for it, more than client-output-buffer-limit replica "
@@ -114,19 +152,86 @@ final class EffectStream {
         int dropped = (int) Math.min(pieces.size(), Math.max(0, needed - first) / PIECE_BYTES);
         pieces.subList(0, dropped).clear();
         first += (long) dropped * PIECE_BYTES;
+        places.forget(first);
     }
 
     // -- the place of a copy --------------------------------------------------------------------------------------
 
+    /** All that the writer does behind this entry comes here. */
+    synchronized void begin(Object writer, long index) {
+        places.begin(writer, index);
+    }
+
+    /**
+     * What writers did behind these entries. The reader reads on from there.
+     *
+     * @return null if some of it is not here
+     */
+    synchronized byte @Nullable [] after(Map<Object, Long> last, StreamReader reader) {
+        List<EntryPlaces.Place> behind = held.isEmpty() ? places.after(last) : null;
+        if (behind == null) {
+            return null;
+        }
+        ByteBuf all = Unpooled.buffer();
+        for (EntryPlaces.Place place : behind) {
+            read(place.from(), all, (int) (place.to() - place.from()));
+        }
+        reader.startsAt(end);
+        followers.add(reader);
+        return Arrays.copyOf(all.array(), all.readableBytes());
+    }
+
     /** What the writer appends from now on waits for {@link #release}. */
     synchronized void hold(Object writer) {
-        held.put(writer, new RespWriter(1024));
+        held.put(writer, new HeldEffects());
+    }
+
+    /** The entry that the writer has told of last has this index. */
+    synchronized void told(Object writer, long index) {
+        places.told(writer, index);
+        HeldEffects waiting = held.get(writer);
+        if (waiting != null) {
+            waiting.told(index);
+        }
     }
 
     /** Nobody is held any longer. */
     synchronized void release() {
-        held.values().forEach(waiting -> add(waiting.array(), waiting.length()));
+        held.forEach((writer, waiting) -> waiting.take(Long.MAX_VALUE, entry -> add(writer, entry)));
         held.clear();
+        followers.forEach(StreamReader::wake);
+    }
+
+    /**
+     * As {@link #release}; in between the stream says that what is before is the state of a moment.
+     *
+     * @param last indexes up to which the writers' entries are before it; none: all that is held
+     * @param what it says, behind {@link #MOMENT}
+     * @return the place behind
+     */
+    synchronized long mark(Map<Object, Long> last, String what) {
+        held.forEach((writer, waiting) -> waiting.take(
+                last.getOrDefault(writer, Long.MAX_VALUE), entry -> add(writer, entry)));
+        RespWriter text = new RespWriter(64);
+        text.array(2);
+        text.bulk("PING");
+        text.bulk(MOMENT + what);
+        add(text.array(), text.length());
+        marked = end;
+        release();
+        return marked;
+    }
+
+    /** Whether something was written since the last {@link #mark}. */
+    synchronized boolean isUnmarked() {
+        return end > marked || !held.isEmpty();
+    }
+
+    /** A part of the stream that somebody still needs. */
+    synchronized byte[] copy(long from, long to) {
+        ByteBuf into = Unpooled.buffer((int) (to - from));
+        read(from, into, (int) (to - from));
+        return Arrays.copyOf(into.array(), into.readableBytes());
     }
 
     /**
@@ -135,7 +240,7 @@ final class EffectStream {
      * @param since the generation in which the first view was taken
      * @return the place, or -1 if the stream was begun anew since then
      */
-    synchronized long release(Collection<Follower> waiting, int since) {
+    synchronized long release(Collection<StreamReader> waiting, int since) {
         long place = end;
         if (since == generation) {
             waiting.forEach(follower -> follower.startsAt(place));
@@ -165,8 +270,9 @@ final class EffectStream {
     }
 
     /** Has one who was away read on where he was; false if that is not here any more, or was another stream. */
-    synchronized boolean goesOn(Follower follower, String of, long place) {
-        boolean here = of.equals(id) && place >= first && place <= end;
+    synchronized boolean goesOn(StreamReader follower, String of, long place) {
+        boolean here = of.equals(id) && place >= (follower.takesChanges() ? first : Math.max(first, redisFrom))
+                && place <= end;
         if (here) {
             follower.startsAt(place);
             followers.add(follower);
@@ -179,17 +285,29 @@ final class EffectStream {
         return place >= first && end - place <= ringBytes;
     }
 
-    void remove(Follower follower) {
+    void remove(StreamReader follower) {
         followers.remove(follower);
+    }
+
+    /** One group was emptied, which a Redis cannot be told: it begins with a new copy. */
+    void emptied() {
+        List<StreamReader> lost;
+        synchronized (this) {
+            redisFrom = end;
+            lost = followers.stream().filter(follower -> !follower.takesChanges()).toList();
+            followers.removeAll(lost);
+        }
+        lost.forEach(follower -> follower.cut("one group of several was emptied"));
     }
 
     /** What was written is not what has become of the data: all begin with a new copy. */
     void restart(String why) {
-        List<Follower> all;
+        List<StreamReader> all;
         synchronized (this) {
             generation++;
             id = newId();
             pieces.clear();
+            places.clear();
             first = end;
             all = List.copyOf(followers);
             followers.clear();

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * A connection by which a server of Redis follows this node, from PSYNC to its end. Owned by the connection's loop, but
  * for what any thread may.
  */
-final class Follower extends ChannelInboundHandlerAdapter {
+final class Follower extends ChannelInboundHandlerAdapter implements StreamReader {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
     private static final int PIECE_BYTES = 64 << 10;
     /** Then others have their turn on the loop. */
@@ -45,6 +45,8 @@ final class Follower extends ChannelInboundHandlerAdapter {
         String host = "";
         int port;
         boolean copyOnly;
+        /** Whether it keeps backups: then it hears when all groups were at one moment. */
+        boolean keeps;
         /** Whether it says what it has: not after SYNC, the older way. */
         boolean answers;
     }
@@ -52,7 +54,7 @@ final class Follower extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final EffectStream stream;
     private final Greeting greeting;
-    private final Consumer<Follower> gone;
+    private final Consumer<StreamReader> gone;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final RespDecoder decoder = new RespDecoder(RespLimits.DEFAULT);
     private final Args args = new Args();
@@ -68,7 +70,7 @@ final class Follower extends ChannelInboundHandlerAdapter {
     private long softSinceNanos;
 
     /** @param gone told when the connection has ended */
-    Follower(Channel channel, EffectStream stream, Greeting greeting, Consumer<Follower> gone) {
+    Follower(Channel channel, EffectStream stream, Greeting greeting, Consumer<StreamReader> gone) {
         this.channel = channel;
         this.stream = stream;
         this.greeting = greeting;
@@ -77,22 +79,23 @@ final class Follower extends ChannelInboundHandlerAdapter {
 
     // -- for any thread -------------------------------------------------------------------------------------------
 
-    /** How much of the stream it has been sent. */
-    long position() {
+    @Override
+    public long position() {
         return position;
     }
 
-    /** It reads the stream from there on, once it has its copy. */
-    void startsAt(long place) {
+    @Override
+    public void startsAt(long place) {
         position = place;
     }
 
-    void limit(OutputLimit unread) {
+    @Override
+    public void limit(OutputLimit unread) {
         limit = unread;
     }
 
-    /** Called by one thread at a time. */
-    boolean isTooFarBehind(long unread) {
+    @Override
+    public boolean isTooFarBehind(long unread) {
         OutputLimit now = limit;
         if (now.softBytes() == 0 || unread <= now.softBytes()) {
             softSinceNanos = 0;
@@ -104,12 +107,13 @@ final class Follower extends ChannelInboundHandlerAdapter {
         return now.hardBytes() > 0 && unread > now.hardBytes();
     }
 
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return channel.isActive();
     }
 
-    /** There is more in the stream. */
-    void wake() {
+    @Override
+    public void wake() {
         if (begun && awake.compareAndSet(false, true)) {
             channel.eventLoop().execute(() -> {
                 awake.set(false);
@@ -118,7 +122,8 @@ final class Follower extends ChannelInboundHandlerAdapter {
         }
     }
 
-    void cut(String why) {
+    @Override
+    public void cut(String why) {
         LOG.warn("{} follows no longer: {}", this, why);
         cut = true;
         // Later: who cuts it may hold what its end needs.
@@ -127,13 +132,13 @@ final class Follower extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Whether it may come back and go on where it was. */
-    boolean mayReturn() {
+    @Override
+    public boolean mayReturn() {
         return greeting.answers && !greeting.copyOnly;
     }
 
-    /** It gets the copy, and then what comes behind it. */
-    void begin(FullCopy of, String id) {
+    @Override
+    public void begin(FullCopy of, String id) {
         String line = (greeting.answers ? "+FULLRESYNC " + id + " " + position + "\r\n" : "")
                 + "$" + of.length() + "\r\n";
         channel.eventLoop().execute(() -> {
@@ -146,9 +151,20 @@ final class Follower extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** It goes on where it was. */
-    void goOn(String id) {
-        channel.eventLoop().execute(() -> begin("+CONTINUE " + id + "\r\n"));
+    @Override
+    public void goOn(String id) {
+        String place = greeting.keeps ? " " + position : "";
+        channel.eventLoop().execute(() -> begin("+CONTINUE " + id + place + "\r\n"));
+    }
+
+    @Override
+    public boolean takesMoment() {
+        return greeting.keeps && greeting.copyOnly;
+    }
+
+    @Override
+    public boolean takesChanges() {
+        return greeting.keeps && !greeting.copyOnly;
     }
 
     private void begin(String line) {
@@ -160,14 +176,14 @@ final class Follower extends ChannelInboundHandlerAdapter {
         send();
     }
 
-    /** It cannot be served now and asks again by itself. */
-    void putOff(String why) {
+    @Override
+    public void putOff(String why) {
         LOG.warn("{} has to wait: {}", this, why);
         var _ = channel.writeAndFlush(line("-NOMASTERLINK " + why + "\r\n")).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Called about each second. */
-    void tick(long timeoutNanos) {
+    @Override
+    public void tick(long timeoutNanos) {
         channel.eventLoop().execute(() -> {
             if (!begun) {
                 write("\n");
@@ -179,8 +195,8 @@ final class Follower extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** As INFO shows it. */
-    String state() {
+    @Override
+    public String state() {
         long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardNanos) : 0;
         String at = String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
         return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
@@ -219,7 +235,8 @@ final class Follower extends ChannelInboundHandlerAdapter {
         ByteBuf piece = channel.alloc().ioBuffer(PIECE_BYTES);
         FullCopy of = copy;
         long from = position;
-        int bytes = of == null ? stream.read(from, piece, PIECE_BYTES) : of.read(copied, piece, PIECE_BYTES);
+        int bytes = of == null ? stream.read(from, piece, PIECE_BYTES)
+                : of.read(copied, piece, PIECE_BYTES, greeting.keeps);
         if (bytes > 0) {
             if (of == null) {
                 position = from + bytes;

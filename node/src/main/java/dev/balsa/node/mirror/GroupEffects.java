@@ -3,11 +3,16 @@ package dev.balsa.node.mirror;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.Onlooker;
+import dev.balsa.node.takeover.SlotsEmptied;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.SlotRange;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,19 +24,23 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     private static final long PAYLOAD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     private final HostedGroup group;
+    private final GroupOnlookers onlookers;
     private final EffectStream stream;
     private final boolean alone;
     private final boolean first;
     private final RespWriter text = new RespWriter(16 << 10);
     private final Effects effects = new Effects(this);
     private boolean untold;
+    private boolean emptied;
+    private int slotsVersion;
 
     /**
      * @param alone whether there is no other group
      * @param first whether this one tells of what all groups have, functions
      */
-    GroupEffects(HostedGroup group, EffectStream stream, boolean alone, boolean first) {
+    GroupEffects(HostedGroup group, GroupOnlookers onlookers, EffectStream stream, boolean alone, boolean first) {
         this.group = group;
+        this.onlookers = onlookers;
         this.stream = stream;
         this.alone = alone;
         this.first = first;
@@ -43,13 +52,28 @@ final class GroupEffects extends EffectOutput implements Onlooker {
             send();
             forgetDatabase();
             stream.hold(this);
-            group.onlooker(this);
+            slotsVersion = group.slots().keyspace().slots().version();
+            stream.begin(this, group.slots().runner().appliedIndex());
+            onlookers.add(this);
         });
+    }
+
+    /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
+    CompletableFuture<Long> catchUp() {
+        return group.newestMap().thenApplyAsync(_ -> {
+            long last = group.slots().runner().appliedIndex();
+            stream.told(this, last);
+            return last;
+        }, group.slots().loop());
+    }
+
+    int id() {
+        return group.spec().id();
     }
 
     /** Nobody needs it any more. Any thread. */
     void end() {
-        group.onlooker(null);
+        group.slots().loop().execute(() -> onlookers.remove(this));
     }
 
     @Override
@@ -64,7 +88,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
         if (alone) {
             return true;
         }
-        if (name.equals("flushall") || name.equals("flushdb") || name.equals("swapdb")) {
+        if (name.equals("swapdb")) {
             untold = true;
             return false;
         }
@@ -87,7 +111,25 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     @Override
     public void run(Command command, Call call) {
-        effects.run(command, call);
+        String name = command.spec().name();
+        if (alone || !name.equals("flushall") && !name.equals("flushdb")) {
+            effects.run(command, call);
+            return;
+        }
+        int from = call.reply().length();
+        command.body().run(call);
+        if (call.reply().isLost() || call.reply().array()[from] != '-') {
+            emptied = true;
+            text.array(2);
+            text.bulk("PING");
+            text.bulk(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(),
+                    slots()));
+        }
+    }
+
+    private List<SlotRange> slots() {
+        SlotStates now = group.slots().keyspace().slots();
+        return now.version() == 0 ? group.spec().slots() : ClusterMap.ranges(now.held());
     }
 
     @Override
@@ -99,6 +141,11 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     public void entryEnds(Keyspace keyspace) {
         effects.deaths(keyspace);
         send();
+        if (keyspace.slots().version() != slotsVersion) {
+            // What another group does with these keys may come here before the end of what this one did.
+            slotsVersion = keyspace.slots().version();
+            stream.restart("slots have moved from group to group");
+        }
     }
 
     @Override
@@ -112,11 +159,17 @@ final class GroupEffects extends EffectOutput implements Onlooker {
             untold = false;
             text.reset();
             stream.restart("a command was run of which it cannot be told");
-        } else if (text.length() > 0) {
-            stream.append(this, text);
-            text.reset();
-            if (!alone) {
+        } else {
+            // Its own index is known when the next one ends.
+            stream.append(this, text, group.slots().runner().appliedIndex());
+            // Whoever goes on behind an entry must know the database.
+            if (text.length() > 0 && (!alone || stream.isStoodBy())) {
                 forgetDatabase();
+            }
+            text.reset();
+            if (emptied) {
+                emptied = false;
+                stream.emptied();
             }
         }
     }

@@ -1,6 +1,9 @@
 package dev.balsa.node.mirror;
 
+import dev.balsa.node.backup.Origin;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replication.HostedGroup;
@@ -14,8 +17,12 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -31,14 +38,20 @@ public final class Mirror {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
     private static final AttributeKey<Follower.Greeting> GREETING = AttributeKey.valueOf("balsa-greeting");
     private static final String BY_PROXY = "ERR PSYNC is served by nodes, not by a proxy. Follow one of the nodes.";
+    private static final long PATIENCE_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final List<HostedGroup> groups;
     private final Supplier<Front> front;
+    private final WriteHold hold;
+    private final Moments moments;
+    private final Moments.Others others;
     private final FullCopy.Place place;
     private final EffectStream stream = new EffectStream();
     private final List<GroupEffects> effects = new ArrayList<>();
-    private final List<Follower> waiting = new ArrayList<>();
+    private final Map<HostedGroup, GroupOnlookers> onlookers = new ConcurrentHashMap<>();
+    private final List<StreamReader> waiting = new ArrayList<>();
+    private @Nullable StandBy standBy;
     private boolean copying;
     private boolean writes;
     private long leftAt = -1;
@@ -49,10 +62,17 @@ public final class Mirror {
     private volatile long pingSeconds;
     private volatile long keptNanos;
 
-    /** @param groups of this node; may still grow until the first connection comes */
-    public Mirror(List<HostedGroup> groups, NodeConfig config, Settings settings, Supplier<Front> front) {
+    /**
+     * @param groups of this node; may still grow until the first connection comes
+     * @param others who leads the groups, and how they are asked
+     */
+    public Mirror(List<HostedGroup> groups, NodeConfig config, Settings settings, Supplier<Front> front,
+            Moments.Others others) {
         this.groups = groups;
         this.front = front;
+        this.others = others;
+        hold = new WriteHold(groups);
+        moments = new Moments(stream, effects, hold, others);
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         settings.onChange("repl-backlog-size", value -> {
             stream.keep(Long.parseLong(value));
@@ -90,11 +110,107 @@ public final class Mirror {
 
     /** Who follows, as INFO shows it. */
     public List<String> followers() {
-        List<Follower> all = new ArrayList<>(stream.followers());
+        List<StreamReader> all = new ArrayList<>(stream.followers());
         synchronized (this) {
             waiting.stream().filter(follower -> !all.contains(follower)).forEach(all::add);
         }
-        return all.stream().map(Follower::state).toList();
+        return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
+    }
+
+    /** Where others follow a group, too. */
+    public GroupOnlookers onlookers(HostedGroup group) {
+        return onlookers.computeIfAbsent(group, GroupOnlookers::new);
+    }
+
+    /** Groups have come or gone: whoever follows gets a new copy, of all that there are. */
+    public void groupsChanged() {
+        synchronized (moments) {
+            synchronized (this) {
+                onlookers.keySet().retainAll(groups);
+                effects.forEach(GroupEffects::end);
+                if (!effects.isEmpty()) {
+                    effects.clear();
+                    stream.restart("groups have come or gone");
+                }
+            }
+        }
+    }
+
+    /** This node, for backups that it keeps itself. */
+    public Origin origin() {
+        return new Origin() {
+            @Override
+            public Origin.Copy copy() throws IOException {
+                requireAll();
+                LocalReader reader = new LocalReader(stream, true, Mirror.this::left);
+                take(reader, "", -1);
+                return reader.await();
+            }
+
+            @Override
+            public Origin.Changes changes(String of, long from) throws IOException {
+                requireAll();
+                LocalReader reader = new LocalReader(stream, false, Mirror.this::left);
+                take(reader, of, from + 1);
+                return reader.await();
+            }
+
+            @Override
+            public void standBy(boolean wanted) {
+                Mirror.this.standBy(wanted);
+            }
+
+            @Override
+            public Origin.@Nullable Changes after(Map<Integer, Long> last) throws IOException {
+                return goOn(last);
+            }
+        };
+    }
+
+    private void requireAll() throws IOException {
+        String missing = Placement.missing(others.leaders().map(), others.self());
+        if (!missing.isEmpty()) {
+            throw new IOException(missing);
+        }
+    }
+
+    private synchronized void standBy(boolean keeps) {
+        // Without all groups it cannot go on with what another one has kept.
+        boolean wanted = keeps && Placement.missing(others.leaders().map(), others.self()).isEmpty();
+        stream.standBy(wanted);
+        StandBy now = standBy;
+        if (wanted && (now == null || !now.isOpen())) {
+            standBy = new StandBy(stream);
+            take(standBy, "", -1);
+        } else if (!wanted && now != null) {
+            now.cut("nobody needs it");
+            left(now);
+            standBy = null;
+        }
+    }
+
+    /** All changes behind these entries of the groups; null: some are not here any more. */
+    private Origin.@Nullable Changes goOn(Map<Integer, Long> last) throws IOException {
+        synchronized (moments) {
+            Map<Object, Long> behind = new HashMap<>();
+            for (GroupEffects group : effects) {
+                Long index = last.get(group.id());
+                if (index == null) {
+                    return null;
+                }
+                try {
+                    // Else it could bring what is before these entries later.
+                    var _ = group.catchUp().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+                } catch (CompletionException e) {
+                    throw new IOException("group " + group.id() + " has no leader", e);
+                }
+                behind.put(group, index);
+            }
+            LocalReader reader = new LocalReader(stream, false, this::left);
+            String id = stream.id();
+            byte[] changes = behind.size() == last.size() ? stream.after(behind, reader) : null;
+            return changes == null ? null : reader.begin(id, changes);
+        }
     }
 
     // -- commands -------------------------------------------------------------------------------------------------
@@ -103,7 +219,8 @@ public final class Mirror {
         return List.of(
                 new AdminRow("psync", call -> follow(call, true)),
                 new AdminRow("sync", call -> follow(call, false)),
-                new AdminRow("replconf", this::greet));
+                new AdminRow("replconf", this::greet),
+                new AdminRow("balsa|hold", hold::hold));
     }
 
     // REPLCONF option value [option value ...]
@@ -130,6 +247,7 @@ public final class Mirror {
                 }
                 case "ip-address" -> greeting.host = value;
                 case "rdb-only" -> greeting.copyOnly = !value.equals("0");
+                case "balsa-keeps" -> greeting.keeps = !value.equals("0");
                 case "capa", "version", "ack", "getack" -> {
                     // All are served alike.
                 }
@@ -181,9 +299,13 @@ public final class Mirror {
         take(follower, id, offset == null ? -1 : offset);
     }
 
-    private static @Nullable String refusal(Client client, AdminCall call) {
+    private @Nullable String refusal(Client client, AdminCall call) {
         if (client.session().isFront()) {
             return BY_PROXY;
+        }
+        String missing = Placement.missing(others.leaders().map(), others.self());
+        if (!missing.isEmpty()) {
+            return "ERR " + missing;
         }
         CommandEntry entry = client.front().commands().find(call.args());
         boolean all = client.session().account().user().unrestricted()
@@ -194,7 +316,7 @@ public final class Mirror {
 
     // -- who follows ----------------------------------------------------------------------------------------------
 
-    private synchronized void take(Follower follower, String id, long offset) {
+    private synchronized void take(StreamReader follower, String id, long offset) {
         if (writes && stream.goesOn(follower, id, offset - 1)) {
             follower.goOn(id);
             return;
@@ -206,7 +328,7 @@ public final class Mirror {
         }
     }
 
-    private synchronized void left(Follower follower) {
+    private synchronized void left(StreamReader follower) {
         waiting.remove(follower);
         if (stream.followers().contains(follower)) {
             stream.remove(follower);
@@ -219,7 +341,7 @@ public final class Mirror {
     }
 
     /** Those who wait, or null: nobody does, and the thread that writes copies ends. */
-    private synchronized @Nullable List<Follower> next() {
+    private synchronized @Nullable List<StreamReader> next() {
         waiting.removeIf(follower -> !follower.isOpen());
         if (waiting.isEmpty()) {
             copying = false;
@@ -227,7 +349,7 @@ public final class Mirror {
         }
         if (effects.isEmpty()) {
             for (HostedGroup group : groups) {
-                effects.add(new GroupEffects(group, stream, groups.size() == 1, effects.isEmpty()));
+                effects.add(new GroupEffects(group, onlookers(group), stream, groups.size() == 1, effects.isEmpty()));
             }
         }
         writes = true;
@@ -235,16 +357,12 @@ public final class Mirror {
     }
 
     private void copy() {
-        for (List<Follower> those = next(); those != null; those = next()) {
+        for (List<StreamReader> those = next(); those != null; those = next()) {
             try {
-                List<HostedGroup.View> views = views(those);
-                if (views == null) {
+                if (!serve(those)) {
                     LockSupport.parkNanos(AGAIN_NANOS);
                     continue;
                 }
-                FullCopy copy = FullCopy.write(views, place, those.size());
-                String id = stream.id();
-                those.forEach(follower -> follower.begin(copy, id));
             } catch (IOException | RuntimeException e) {
                 LOG.warn("a copy for those who follow could not be written", e);
                 those.forEach(follower -> follower.putOff(String.valueOf(e.getMessage())));
@@ -255,16 +373,58 @@ public final class Mirror {
         }
     }
 
+    /** False if it cannot be now. */
+    private boolean serve(List<StreamReader> those) throws IOException {
+        List<HostedGroup.View> views = views(those);
+        if (views == null) {
+            return false;
+        }
+        String id = stream.id();
+        List<StreamReader> copied = new ArrayList<>(those);
+        copied.removeIf(StreamReader::takesChanges);
+        those.stream().filter(StreamReader::takesChanges).forEach(follower -> follower.goOn(id));
+        List<StreamReader> still = copied.stream().filter(StreamReader::takesMoment).toList();
+        byte[] changes = {};
+        if (!still.isEmpty()) {
+            long from = still.getFirst().position();
+            long to = moments.find();
+            still.forEach(stream::remove);
+            if (to >= 0 && id.equals(stream.id())) {
+                changes = stream.copy(from, to);
+            } else {
+                still.forEach(reader -> reader.putOff("the groups have no moment in common now: each needs a leader, "
+                        + "and every node this version"));
+                copied.removeAll(still);
+            }
+        }
+        if (copied.isEmpty()) {
+            views.forEach(HostedGroup.View::close);
+            return true;
+        }
+        FullCopy copy = FullCopy.write(views, changes, place, copied.size());
+        copied.forEach(follower -> follower.begin(copy, id));
+        return true;
+    }
+
     /** A view of each group, all at one place of the stream; null: it cannot be now. */
-    private @Nullable List<HostedGroup.View> views(List<Follower> those) {
+    private @Nullable List<HostedGroup.View> views(List<StreamReader> those) {
+        synchronized (moments) {
+            return viewsOf(those);
+        }
+    }
+
+    private @Nullable List<HostedGroup.View> viewsOf(List<StreamReader> those) {
         int generation = stream.generation();
         List<HostedGroup.View> views = new ArrayList<>();
         boolean good = false;
         try {
+            TreeMap<Integer, byte[]> slots = new TreeMap<>();
             for (GroupEffects group : effects) {
                 views.add(group.view().join());
+                slots.put(group.id(), views.getLast().data().slots());
             }
-            good = stream.release(those, generation) >= 0;
+            // Else a key that moves would be in two of them, or in none.
+            good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;
         } catch (CompletionException busy) {
             LOG.debug("no view yet: {}", busy.getMessage());
         }
@@ -286,9 +446,12 @@ public final class Mirror {
             RespWriter ping = new RespWriter(32);
             ping.array(1);
             ping.bulk("PING");
-            stream.append(this, ping);
+            stream.append(this, ping, 0);
         }
         stream.followers().forEach(follower -> follower.tick(timeoutNanos));
+        if (stream.followers().stream().anyMatch(StreamReader::readsMoments)) {
+            moments.tick();
+        }
         synchronized (this) {
             waiting.stream().filter(follower -> !stream.followers().contains(follower))
                     .forEach(follower -> follower.tick(timeoutNanos));

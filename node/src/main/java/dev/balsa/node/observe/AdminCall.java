@@ -124,6 +124,15 @@ public final class AdminCall {
         }
     }
 
+    /** The only argument of a subcommand, a whole number that may be left out; null: it is none, and that was said. */
+    @Nullable Long onlyNumber(long otherwise) {
+        if (args.count() > 3) {
+            syntaxError();
+            return null;
+        }
+        return args.count() == 2 ? Long.valueOf(otherwise) : number(2, "value is not an integer or out of range");
+    }
+
     /** The reply to {@code <container> HELP}: Redis' opening and closing lines around {@code lines}. */
     public void help(String container, String... lines) {
         reply.array(lines.length + 3L);

@@ -15,51 +15,27 @@ public final class Administration implements AutoCloseable {
     private final CommandStats stats;
     private final ActiveExpire expire;
     private final AdminBackend backend;
-    private final Sampler sampler;
     private final LookBack lookBack;
     private final Figures figures;
 
     /**
-     * @param stats of the commands that the groups run, with the slow log in it
+     * @param slow hears of the commands that the groups run
      * @param events what held the process up
      * @param members asked how far behind this node is
      * @param more commands that others answer
      */
-    public Administration(NodeState node, Settings settings, CommandStats stats, SlowLog slowLog, LatencyEvents events,
-            Readiness.Members members, List<AdminRow> more) {
+    public Administration(NodeState node, Settings settings, SlowLog slowLog, SlowRequests slow,
+            LatencyEvents events, Readiness.Members members, List<AdminRow> more) {
         this.node = node;
-        this.stats = stats;
+        this.stats = slow.stats();
         this.expire = new ActiveExpire(node::expiry);
-        this.sampler = new Sampler(node);
+        Sampler sampler = new Sampler(node);
         Reading.Sources sources = new Reading.Sources(node, settings, stats, slowLog, events, sampler);
         Supplier<Reading> readings = () -> new Reading(sources);
-        this.lookBack = new LookBack(readings);
+        this.lookBack = new LookBack(readings, sampler, slow);
         this.figures = new NodeMetrics(readings, new Readiness(node, members));
         settings.found("node-id", node.nodeId());
-        settings.onChange("slowlog-log-slower-than", value -> {
-            slowLog.thresholdMicros(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("slowlog-max-len", value -> {
-            slowLog.lengthMax(Integer.parseInt(value));
-            return null;
-        });
-        settings.onChange("latency-monitor-threshold", value -> {
-            events.thresholdMillis(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("latency-tracking", value -> {
-            stats.tracking(value.equals("yes"));
-            return null;
-        });
-        settings.onChange("latency-tracking-info-percentiles", value -> {
-            stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" ")));
-            return null;
-        });
-        settings.onChange("loglevel", value -> {
-            LogLevels.set(value);
-            return null;
-        });
+        follow(settings, slowLog, slow, events);
         ConfigCommands config = new ConfigCommands(node.config(), settings, node::users, () -> {
             stats.reset();
             node.resetCounts();
@@ -77,11 +53,48 @@ public final class Administration implements AutoCloseable {
                         new PersistenceCommands(node, () -> settings.value("save")).table(),
                         new ReplicationCommands(node, settings).table(),
                         new DebugCommands(node, expire, stats).table(),
-                        new BalsaCommands(node).table(),
+                        new BalsaCommands(node, settings).table(),
                         lookBack.table(),
+                        List.of(new AdminRow("balsa|keys", new KeysCommand(node)::run)),
+                        new BackupCommands(node).table(),
                         more,
                         ClusterRows.of(new ClusterCommands(node))),
                 stats);
+    }
+
+    private void follow(Settings settings, SlowLog slowLog, SlowRequests slow, LatencyEvents events) {
+        settings.onChange("slowlog-log-slower-than", value -> {
+            slowLog.thresholdMicros(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("slowlog-max-len", value -> {
+            slowLog.lengthMax(Integer.parseInt(value));
+            return null;
+        });
+        settings.onChange("slow-request-millis", value -> {
+            slow.thresholdMillis(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
+        if (!settings.value("trace-endpoint").isEmpty()) {
+            slow.spans(new SpanExport(settings.value("trace-endpoint"), node.nodeId()));
+        }
+        settings.onChange("latency-monitor-threshold", value -> {
+            events.thresholdMillis(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("latency-tracking", value -> {
+            stats.tracking(value.equals("yes"));
+            return null;
+        });
+        settings.onChange("latency-tracking-info-percentiles", value -> {
+            stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" ")));
+            return null;
+        });
+        settings.onChange("loglevel", value -> {
+            LogLevels.set(value);
+            return null;
+        });
     }
 
     /**
@@ -90,7 +103,6 @@ public final class Administration implements AutoCloseable {
      * @param loop for the sampling of rates
      */
     public void start(EventLoop loop) {
-        sampler.start(loop);
         lookBack.start(loop);
         node.front().clock(stats::ran);
         node.front().pause().onChange(expire::paused);
@@ -108,7 +120,6 @@ public final class Administration implements AutoCloseable {
 
     @Override
     public void close() {
-        sampler.close();
         lookBack.close();
     }
 }

@@ -4,6 +4,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.figure.Figure;
 import dev.balsa.raft.GroupStatus;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** BALSA: what nodes, proxies and the command line ask each other. BALSA GROUP is the front's own. Immutable. */
-record BalsaCommands(NodeState node) {
+record BalsaCommands(NodeState node, Settings settings) {
     /** What is said of each group, in the order of its line in INFO. */
     private static final List<Figure<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
             .filter(figure -> !figure.name().status().isEmpty()).toList();
@@ -46,15 +47,20 @@ record BalsaCommands(NodeState node) {
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(10);
+        reply.map(15);
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
         number(reply, "map-epoch", node.map().epoch());
+        number(reply, "groups-wished", node.groupsWished());
+        text(reply, "wishes", node.wishes().text());
+        text(reply, "zone", node.config().value("zone"));
         number(reply, "pid", ProcessHandle.current().pid());
         number(reply, "uptime-millis", System.currentTimeMillis() - node.startMillis());
         number(reply, "used-bytes", node.usedBytes());
+        number(reply, "room-bytes", roomBytes());
         number(reply, "resident-bytes", ProcessFigures.now().residentBytes());
         number(reply, "clients", node.front().clients().count());
+        text(reply, "backup-trouble", node.backups().trouble());
         reply.bulk("nodes");
         nodes(reply);
         reply.bulk("groups");
@@ -62,6 +68,12 @@ record BalsaCommands(NodeState node) {
         for (GroupState group : groups) {
             group(reply, group);
         }
+    }
+
+    /** What fits in besides what is there. */
+    private long roomBytes() {
+        long limit = Long.parseLong(settings.value("maxmemory"));
+        return Math.max(0, (limit == 0 ? ProcessFigures.now().machineBytes() : limit) - node.usedBytes());
     }
 
     private void nodes(RespWriter reply) {
@@ -78,7 +90,7 @@ record BalsaCommands(NodeState node) {
 
     private void group(RespWriter reply, GroupState group) {
         GroupStatus raft = group.raft();
-        reply.map(3 + GROUP.size());
+        reply.map(4 + GROUP.size());
         number(reply, "id", group.id());
         for (Figure<GroupState> figure : GROUP) {
             reply.bulk(figure.name().status());
@@ -90,6 +102,7 @@ record BalsaCommands(NodeState node) {
         }
         String problem = raft.problem();
         text(reply, "problem", problem == null ? "" : problem);
+        text(reply, "members", String.join(",", node.members(group.id())));
         reply.bulk("followers");
         reply.array(raft.followers().size());
         for (GroupStatus.Follower follower : raft.followers()) {
@@ -147,18 +160,29 @@ record BalsaCommands(NodeState node) {
                 "BALSA",
                 "AT <node | *> <command> [<arg> ...]",
                 "    Return what a node, named by id or address, or each says of itself.",
+                "BACKUP",
+                "    Have a backup begin at once, on the node that keeps them.",
+                "BACKUPS [<count>]",
+                "    Return the backups that this node keeps, the newest first (default: 20).",
                 "DIGEST [<group>]",
                 "    Return a signature of the state of this node's replicas: the same on every",
                 "    replica that has applied the same index.",
                 "EVENTS [<count>]",
                 "    Return what happened on this node, the newest first (default: 32).",
+                "FEEDS",
+                "    Return the key of each group's stream of changes, for XREAD, and the id where",
+                "    it goes on.",
                 "GROUP <id> <command> [<arg> ...]",
                 "    Run a command without keys in one group that this node leads.",
                 "HISTORY [<seconds>]",
                 "    Return figures of the last hour, each 5 seconds, or of up to a day, each 2",
                 "    minutes.",
+                "KEYS [<count>]",
+                "    Return how much memory keys take by how their names begin (default: 20).",
                 "MAP",
                 "    Return nodes, groups and slots as a protobuf message (control.proto).",
+                "SLOW [<count>]",
+                "    Return slow requests and where their time went, the newest first (default: 10).",
                 "STATUS",
                 "    Return where this node and its replicas stand.");
     }

@@ -30,8 +30,6 @@ final class ClusterRows {
                 row(cluster, "countkeysinslot", (call, reply) -> countKeysInSlot(cluster, call)),
                 row(cluster, "getkeysinslot", (call, reply) -> getKeysInSlot(cluster, call)),
                 new AdminRow("cluster|keyslot", call -> call.reply().integer(Slots.slot(call.args(), 2))),
-                new AdminRow("cluster|failover", call -> call.reply().error("ERR CLUSTER FAILOVER is not supported: a replica"
-                        + " cannot take over by itself. Send FAILOVER TO <host> <port> to the master.")),
                 new AdminRow("cluster|help", ClusterRows::help));
     }
 
@@ -81,12 +79,18 @@ final class ClusterRows {
                 "CLUSTER",
                 "COUNTKEYSINSLOT <slot>",
                 "    Return the number of keys in <slot>.",
+                "FAILOVER [FORCE|TAKEOVER]",
+                "    Have this replica lead what its master leads. Nothing is forced.",
+                "FORGET <node-id>",
+                "    Take a node out that is drained or dead.",
                 "GETKEYSINSLOT <slot> <count>",
                 "    Return key names stored by current node in a slot.",
                 "INFO",
                 "    Return information about the cluster.",
                 "KEYSLOT <key>",
                 "    Return the hash slot for <key>.",
+                "MEET <ip> <port> [<bus-port>]",
+                "    Have this server, alone and without keys, join the cluster there.",
                 "MYID",
                 "    Return the node id.",
                 "MYSHARDID",

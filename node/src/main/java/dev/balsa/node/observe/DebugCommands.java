@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.RequestBytes;

@@ -30,6 +30,10 @@ final class Happenings {
             return new Seen(group.leads(), group.raft().term(), group.raft().problem(), group.saved().count(),
                     followers);
         }
+
+        Seen alone() {
+            return new Seen(leads, term, problem, snapshots, Map.of());
+        }
     }
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -43,8 +47,13 @@ final class Happenings {
         }
         for (GroupState group : now.groups()) {
             Seen seen = Seen.of(group);
-            Seen before = groups.put(group.id(), seen);
-            compare(now, group, before == null ? new Seen(false, 0, null, seen.snapshots, Map.of()) : before, seen);
+            Seen before = groups.getOrDefault(group.id(), new Seen(false, 0, null, seen.snapshots, Map.of()));
+            if (seen.leads && (!before.leads || seen.term != before.term)) {
+                // He has not heard of the others yet, and misses nobody before the next look.
+                seen = seen.alone();
+            }
+            groups.put(group.id(), seen);
+            compare(now, "group " + group.id(), before, seen);
         }
         long written = now.node().dump().count();
         if (written > dumps) {
@@ -53,8 +62,7 @@ final class Happenings {
         dumps = written;
     }
 
-    private void compare(Reading now, GroupState group, Seen before, Seen seen) {
-        String name = "group " + group.id();
+    private void compare(Reading now, String name, Seen before, Seen seen) {
         if (seen.leads && (!before.leads || seen.term != before.term)) {
             add(now.millis(), "leader", "this node leads " + name + " (term " + seen.term + ")");
         }
@@ -64,14 +72,11 @@ final class Happenings {
         if (seen.snapshots > before.snapshots) {
             add(now.millis(), "snapshot", "a snapshot of " + name + " was written");
         }
-        for (GroupStatus.Follower follower : group.raft().followers()) {
-            // Nobody is missed by who has just begun to lead.
-            boolean known = before.followers.getOrDefault(follower.peer(), true);
-            if (known != follower.alive()) {
-                add(now.millis(), "member", address(now, follower.peer()) + " is " + (known ? "gone from " : "back in ")
-                        + name);
+        seen.followers.forEach((peer, alive) -> {
+            if (!alive.equals(before.followers.getOrDefault(peer, true))) {
+                add(now.millis(), "member", address(now, peer) + " is " + (alive ? "back in " : "gone from ") + name);
             }
-        }
+        });
     }
 
     private static String address(Reading now, String peer) {

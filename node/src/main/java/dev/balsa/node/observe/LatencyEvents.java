@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.LatencyBuckets;
+import dev.balsa.proxy.latency.LatencyBuckets;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;

@@ -1,7 +1,6 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.RespWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -9,33 +8,58 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers for people who look later: BALSA HISTORY and BALSA EVENTS. Thread-safe. */
+/** Remembers for people who look later: BALSA HISTORY, BALSA EVENTS and BALSA SLOW. Thread-safe. */
 final class LookBack implements AutoCloseable {
     private static final long HOUR_SECONDS = 3_600;
     private static final long EVENTS_DEFAULT = 32;
+    private static final long SLOW_DEFAULT = 10;
 
     private final Supplier<Reading> readings;
+    private final Sampler sampler;
+    private final SlowRequests slow;
     private final History history = new History();
     private final Happenings happenings = new Happenings();
-    private final List<ScheduledFuture<?>> timers = new ArrayList<>(2);
+    private @Nullable ScheduledFuture<?> timer;
+    private long looks;
 
-    LookBack(Supplier<Reading> readings) {
+    /** @param sampler looks whenever this looks */
+    LookBack(Supplier<Reading> readings, Sampler sampler, SlowRequests slow) {
         this.readings = readings;
+        this.sampler = sampler;
+        this.slow = slow;
     }
 
+    /** Called when the node has its front. */
     synchronized void start(ScheduledExecutorService loop) {
-        timers.add(loop.scheduleAtFixedRate(
-                () -> history.take(readings.get()), 0, History.STEP_SECONDS, TimeUnit.SECONDS));
-        timers.add(loop.scheduleAtFixedRate(() -> happenings.look(readings.get()), 0, 1, TimeUnit.SECONDS));
+        timer = loop.scheduleAtFixedRate(this::look, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void look() {
+        Reading now = readings.get();
+        sampler.look(now);
+        happenings.look(now);
+        slow.tell();
+        if (looks++ % History.STEP_SECONDS == 0) {
+            history.take(now);
+        }
     }
 
     List<AdminRow> table() {
-        return List.of(new AdminRow("balsa|events", this::events), new AdminRow("balsa|history", this::history));
+        return List.of(new AdminRow("balsa|events", this::events), new AdminRow("balsa|history", this::history),
+                new AdminRow("balsa|slow", this::slow));
+    }
+
+    // BALSA SLOW [count]
+    private void slow(AdminCall call) {
+        Long count = call.onlyNumber(SLOW_DEFAULT);
+        if (count != null) {
+            slow.write(call.reply(), count);
+        }
     }
 
     // BALSA HISTORY [seconds]
     private void history(AdminCall call) {
-        Long seconds = number(call, HOUR_SECONDS);
+        Long seconds = call.onlyNumber(HOUR_SECONDS);
         if (seconds != null) {
             history.write(call.reply(), seconds);
         }
@@ -43,7 +67,7 @@ final class LookBack implements AutoCloseable {
 
     // BALSA EVENTS [count]: of each when (milliseconds since 1970), its kind, and a sentence.
     private void events(AdminCall call) {
-        Long count = number(call, EVENTS_DEFAULT);
+        Long count = call.onlyNumber(EVENTS_DEFAULT);
         if (count == null) {
             return;
         }
@@ -58,18 +82,10 @@ final class LookBack implements AutoCloseable {
         }
     }
 
-    /** The only argument; null: it is none, and that was said. */
-    private static @Nullable Long number(AdminCall call, long otherwise) {
-        if (call.args().count() > 3) {
-            call.syntaxError();
-            return null;
-        }
-        return call.args().count() == 2 ? Long.valueOf(otherwise)
-                : call.number(2, "value is not an integer or out of range");
-    }
-
     @Override
     public synchronized void close() {
-        timers.forEach(timer -> timer.cancel(false));
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 }

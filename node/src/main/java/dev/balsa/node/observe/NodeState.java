@@ -1,8 +1,11 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.cluster.ClusterView;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
@@ -31,6 +34,21 @@ public interface NodeState extends ClusterView {
 
     /** Every group that has a replica here, in the order of their ids. */
     List<GroupState> groups();
+
+    /** How many groups the cluster is to have; 0: as many as there are. */
+    int groupsWished();
+
+    /** Ids of the members of a group, as the replica here knows them; of one that is not in the map its address. */
+    List<String> members(int group);
+
+    /** What operators wish of nodes and groups. */
+    Wishes wishes();
+
+    /** How it goes with the backups that this node keeps. */
+    Keeper.Figures backups();
+
+    /** Has a backup begin at once. False: one is being written, or this node keeps none. */
+    boolean backUp();
 
     /** Servers of Redis that follow this node, each as INFO shows it. */
     List<String> followers();
@@ -105,6 +123,12 @@ public interface NodeState extends ClusterView {
                 .filter(replica -> replica.node().id().equals(nodeId))
                 .allMatch(ReplicationFigures.Replica::alive);
     }
+
+    /** Which keys take the memory of the groups that are led here, as far as that is known. */
+    CompletableFuture<KeyCounts> keyCounts();
+
+    /** As {@link #keyCounts}, as of the last time that all were counted; asks no loop. */
+    KeyCounts lastKeyCounts();
 
     /** The users as this node knows them. */
     Definition users();

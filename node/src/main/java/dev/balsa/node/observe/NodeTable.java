@@ -222,8 +222,18 @@ final class NodeTable {
                     NodeTable::memoryByKind),
             Jvm.HEAP_MAX.from(_ -> Jvm.now()),
             gauge("balsa_disk_free_bytes", "Room on the disk of the node's directory.", NodeTable::diskFreeBytes),
+            gauge("balsa_backup_last_timestamp_seconds", "Moment of the newest backup, on the node that keeps them.",
+                    now -> now.node().backups().newestMillis() / 1000),
+            gauge("balsa_backup_log_timestamp_seconds", "Up to when each change is kept, on that node.",
+                    now -> now.node().backups().logMillis() / 1000),
+            gauge("balsa_backup_failing", "Whether it could write nothing when it tried last.",
+                    now -> now.node().backups().trouble().isEmpty() ? 0 : 1),
             gauge("balsa_disk_reserve_bytes", "Writes are refused with less room than this.",
-                    now -> now.node().config().diskReserveBytes()));
+                    now -> now.node().config().diskReserveBytes()),
+            gauges("balsa_prefix_bytes", "Memory of keys by how their names begin, where they are led.",
+                    (now, text) -> now.prefixes().forEach(row -> text.sample(row.bytes(), "prefix", row.name()))),
+            gauges("balsa_prefix_keys", "How many they are.",
+                    (now, text) -> now.prefixes().forEach(row -> text.sample(row.keys(), "prefix", row.name()))));
 
     private NodeTable() {}
 

@@ -2,7 +2,6 @@ package dev.balsa.node.observe;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespReply;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -42,7 +41,9 @@ public final class Readiness {
 
     /** One sentence that says what is missing; null: nothing. */
     @Nullable String unready() {
-        List<GroupState> groups = node.groups();
+        // One that is on other nodes from now on need not be here.
+        List<GroupState> groups = node.groups().stream()
+                .filter(group -> group.spec().members().contains(node.nodeId())).toList();
         for (GroupState group : groups) {
             String problem = group.raft().problem();
             if (problem != null) {
@@ -96,27 +97,9 @@ public final class Readiness {
 
     private static Map<Integer, Long> committed(byte[] status) {
         Map<Integer, Long> committed = new HashMap<>();
-        if (value(RespReply.parse(status), "groups") instanceof RespReply.Array(List<RespReply> groups)) {
-            for (RespReply group : groups) {
-                if (value(group, "id") instanceof RespReply.Int id
-                        && value(group, "committed-index") instanceof RespReply.Int index) {
-                    committed.put((int) id.value(), index.value());
-                }
-            }
-        }
+        StatusReply.of(status).list("groups")
+                .forEach(group -> committed.put((int) group.number("id"), group.number("committed-index")));
         return committed;
-    }
-
-    /** Of a map, which is an array of names and values in RESP2. */
-    private static @Nullable RespReply value(RespReply map, String name) {
-        if (map instanceof RespReply.Array(List<RespReply> items)) {
-            for (int i = 0; i + 1 < items.size(); i += 2) {
-                if (items.get(i) instanceof RespReply.Bulk key && key.text().equals(name)) {
-                    return items.get(i + 1);
-                }
-            }
-        }
-        return null;
     }
 
     /** Why there may be no majority: names of members that nobody knows an address of. */

@@ -1,6 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.cluster.ClusterFigures;
+import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.replication.GroupFigures;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.front.Front;
@@ -156,6 +157,12 @@ final class Reading {
     long residentBytes() {
         long resident = process().residentBytes();
         return resident < 0 ? usedBytes() : resident;
+    }
+
+    /** Those that take most memory, as many as metrics-prefixes says. */
+    List<KeyCounts.Prefix> prefixes() {
+        long most = Long.parseLong(setting("metrics-prefixes"));
+        return most == 0 ? List.of() : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
     }
 
     /** Those that have keys. */

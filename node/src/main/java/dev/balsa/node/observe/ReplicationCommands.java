@@ -58,30 +58,39 @@ record ReplicationCommands(NodeState node, Settings settings) {
     // WAIT numreplicas timeout
     private void await(AdminCall call) {
         Long wanted = call.number(1, "value is not an integer or out of range");
-        Long timeout = wanted == null ? null : call.number(2, "timeout is not an integer or out of range");
-        if (wanted == null || timeout == null) {
-            return;
+        Long timeout = wanted == null ? null : timeout(call, 2);
+        if (wanted != null && timeout != null) {
+            new Wait(call, wanted, timeout, (reply, replicas) -> reply.integer(replicas)).look();
         }
-        if (timeout < 0) {
-            call.reply().error("ERR timeout is negative");
-            return;
+    }
+
+    /** Milliseconds; null after an error. */
+    private static @Nullable Long timeout(AdminCall call, int i) {
+        Long millis = call.number(i, "timeout is not an integer or out of range");
+        if (millis == null) {
+            return null;
         }
-        new Wait(call, wanted, timeout, (reply, replicas) -> reply.integer(replicas)).look();
+        boolean tooLong = millis > Long.MAX_VALUE - System.currentTimeMillis();
+        if (millis < 0 || tooLong) {
+            call.reply().error(tooLong ? "ERR timeout is out of range" : "ERR timeout is negative");
+            return null;
+        }
+        return millis;
     }
 
     // WAITAOF numlocal numreplicas timeout
     private void awaitAof(AdminCall call) {
         Long local = call.number(1, "value is not an integer or out of range");
-        Long wanted = local == null ? null : call.number(2, "value is not an integer or out of range");
-        Long timeout = wanted == null ? null : call.number(3, "timeout is not an integer or out of range");
-        if (local == null || wanted == null || timeout == null) {
+        if (local != null && (local < 0 || local > 1)) {
+            call.reply().error("ERR value is out of range, value must between 0 and 1");
             return;
         }
-        if (local < 0 || local > 1) {
-            call.reply().error("ERR value is out of range, value must between 0 and 1");
-        } else if (timeout < 0) {
-            call.reply().error("ERR timeout is negative");
-        } else if (!settings.value("appendfsync").equals("always")) {
+        Long wanted = local == null ? null : call.number(2, "value is not an integer or out of range");
+        Long timeout = wanted == null ? null : timeout(call, 3);
+        if (wanted == null || timeout == null) {
+            return;
+        }
+        if (!settings.value("appendfsync").equals("always")) {
             call.reply().error("ERR WAITAOF cannot know what is on disk with appendfsync "
                     + settings.value("appendfsync")
                     + ". Use appendfsync always, where every acknowledged write is.");

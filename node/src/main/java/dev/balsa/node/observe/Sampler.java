@@ -1,28 +1,21 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proxy.front.FrontStats;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Looks at the counters now and then for INFO's instantaneous figures, and for the peak of the memory. A figure is the
- * mean since the older one of two looks, so of the last 0.8 to 1.6 s (Redis: 1.6 s): two looks and a clock say that as
- * well as a ring of many, and wake an idle node less often. Written by the thread that samples, read by all.
+ * mean since the older one of two looks, so of the last 1 to 2 s (Redis: 1.6 s): two looks and a clock say that as well
+ * as a ring of many. Written by the thread that looks, read by all.
  */
-public final class Sampler implements AutoCloseable {
-    private static final long PERIOD_MILLIS = 800;
-
+public final class Sampler {
     private record Look(long nanos, long commands, long inputBytes, long outputBytes) {}
 
     private record Looks(Look older, Look newer) {}
 
     private final NodeState node;
     private final LongSupplier nanos;
-    private @Nullable ScheduledFuture<?> timer;
     private volatile Looks looks;
     private volatile long peakBytes;
 
@@ -37,14 +30,10 @@ public final class Sampler implements AutoCloseable {
         this.looks = new Looks(start, start);
     }
 
-    /** Called when the node has its front. */
-    void start(ScheduledExecutorService timerThread) {
-        timer = timerThread.scheduleAtFixedRate(this::sample, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private void sample() {
+    /** To be called about each second. */
+    void look(Reading now) {
         looks = new Looks(looks.newer, look());
-        peakBytes = Math.max(peakBytes, node.usedBytes());
+        peakBytes = Math.max(peakBytes, now.usedBytes());
     }
 
     private Look look() {
@@ -73,15 +62,8 @@ public final class Sampler implements AutoCloseable {
         return perSecond(Look::outputBytes);
     }
 
-    /** The most bytes that keys, values and tables took, as seen every 0.8 s. */
+    /** The most bytes that keys, values and tables took, as seen every second. */
     long peakBytes() {
         return peakBytes;
-    }
-
-    @Override
-    public void close() {
-        if (timer != null) {
-            timer.cancel(false);
-        }
     }
 }

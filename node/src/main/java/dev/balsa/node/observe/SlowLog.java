@@ -105,7 +105,8 @@ public final class SlowLog {
         return along ? RIGHTS_WORDS : 0;
     }
 
-    private static List<byte[]> bounded(Args all) {
+    /** What is kept of a request's words: as many and as long as Redis keeps them, without secrets. */
+    static List<byte[]> bounded(Args all) {
         Args args = first(all) == 0 ? all : RequestBytes.tail(all, first(all));
         int shown = args.count() > ARGUMENTS_MAX ? ARGUMENTS_MAX - 1 : args.count();
         List<byte[]> arguments = new ArrayList<>(shown + 1);

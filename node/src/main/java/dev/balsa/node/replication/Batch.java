@@ -49,6 +49,9 @@ final class Batch {
         if (request.spec().has(CommandFlag.BLOCKING)) {
             entry.waits();
         }
+        if (request.sender() != 0) {
+            entry.numbered(request.sender(), request.number());
+        }
         writeBytes += args.end() - args.start();
         readEnds[size] = -1;
         requests[size++] = request;
@@ -60,6 +63,12 @@ final class Batch {
         addWrite(write.request, write.lastWord());
         entry.parts();
         longWrite = write;
+    }
+
+    /** Its commands are looked at under this version of the group's slots, or a later one. */
+    Batch under(int slotsVersion) {
+        entry.slotsVersion(slotsVersion);
+        return this;
     }
 
     /** Its commands have the effects of Redis 7.2 throughout. */

@@ -14,4 +14,14 @@ public interface CommandObserver {
      * @param nanos how long the command itself ran
      */
     void ran(Request request, Args args, long nanos);
+
+    /**
+     * As the other, of a command that has not waited for what other clients do.
+     *
+     * @param now the running clock
+     * @param times know how the request came here
+     */
+    default void ran(Request request, Args args, long nanos, long now, GroupTimes times) {
+        ran(request, args, nanos);
+    }
 }

@@ -11,8 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -179,7 +180,7 @@ public final class DumpFile {
 
     /** False: a snapshot was replaced by a newer one before it was opened. */
     private boolean write(Path draft) throws IOException {
-        List<FileChannel> snapshots = new ArrayList<>();
+        TreeMap<Integer, FileChannel> snapshots = new TreeMap<>();
         try (FileChannel into = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE)) {
             long bytes = 0;
@@ -189,22 +190,23 @@ public final class DumpFile {
                 if (all.isEmpty()) {
                     throw new IOException("there is no snapshot in " + directory);
                 }
-                snapshots.add(FileChannel.open(all.getFirst().resolve(SnapshotFiles.FILE), StandardOpenOption.READ));
-                bytes += snapshots.getLast().size();
+                Path snapshot = all.getFirst().resolve(SnapshotFiles.FILE);
+                snapshots.put(group.spec().id(), FileChannel.open(snapshot, StandardOpenOption.READ));
+                bytes += Files.size(snapshot);
             }
             checkRoom(draft, bytes);
             Pace pace = new Pace(into, limits.bytesPerSecondMax());
             if (snapshots.size() == 1) {
-                copy(snapshots.getFirst(), into, pace);
+                copy(snapshots.firstEntry().getValue(), into, pace);
             } else {
-                RdbMerge.write(snapshots, into, pace);
+                RdbMerge.write(snapshots, Map.of(), into, pace);
             }
             into.force(true);
             return true;
         } catch (NoSuchFileException e) {
             return false;
         } finally {
-            for (FileChannel snapshot : snapshots) {
+            for (FileChannel snapshot : snapshots.values()) {
                 snapshot.close();
             }
         }

@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.RaftGroup;
@@ -20,6 +21,8 @@ final class EntryForm {
     private boolean understood;
     private int lowest;
     private boolean asking;
+    /** Whether the members have been asked since this replica leads. */
+    private boolean asked;
     private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
 
     /** @param executor runs tasks on the group's loop */
@@ -43,6 +46,7 @@ final class EntryForm {
             var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
                 asking = false;
                 askedNanos = System.nanoTime();
+                asked = true;
                 lowest = failure == null && formats.complete() ? formats.lowest() : 0;
                 understood = lowest >= EntryHeader.READS_AS_7_2;
             }));
@@ -54,18 +58,46 @@ final class EntryForm {
      * server would pass over it, and have other data.
      */
     String refusal(CommandSpec spec, @Nullable RaftGroup log) {
-        if (!spec.name().equals("balsa|follow") || log == null || log.leadsAlone()
-                || lowest >= EntryHeader.READS_FOLLOW) {
+        if (log == null || lowest >= EntryHeader.READS_LOANS || !spec.has(CommandFlag.NOSCRIPT) || log.leadsAlone()) {
+            return "";
+        }
+        if (spec.name().equals("balsa|lend") || spec.name().startsWith("balsa|settle")) {
+            return refusalOfLoan(log);
+        }
+        boolean slots = spec.name().startsWith("balsa|slot") && runner.keyspace().slots().version() == 0;
+        boolean follows = spec.name().equals("balsa|follow") && lowest < EntryHeader.READS_FOLLOW;
+        boolean numbers = spec.name().equals("balsa|sender") && lowest < EntryHeader.READS_SENDERS
+                && !runner.keyspace().senders().seen() && log.leadership().isLeader();
+        if (numbers) {
+            // Who hears that it must do without asks no more, so nobody is told before it is known.
+            boolean known = asked;
+            ask(log);
+            return known ? "ERR a member does not answer, or is of a version that cannot resume writes"
+                    : "TRYAGAIN the members are asked whether they can resume writes";
+        }
+        if (!slots && !follows || slots && lowest >= EntryHeader.READS_SLOTS) {
             return "";
         }
         ask(log);
-        return "TRYAGAIN a member does not answer, or is of a version that cannot follow a server";
+        return "TRYAGAIN a member does not answer, or is of a version that cannot "
+                + (slots ? "move slots" : "follow a server");
+    }
+
+    private String refusalOfLoan(RaftGroup log) {
+        if (runner.keyspace().loans().seen() || !log.leadership().isLeader()) {
+            return "";
+        }
+        boolean known = asked;
+        ask(log);
+        return known ? "NOLOAN a member does not answer, or is of a version that cannot lend keys"
+                : "TRYAGAIN the members are asked whether they can lend keys";
     }
 
     /** This replica leads no longer. */
     void stop() {
         understood = false;
         lowest = 0;
+        asked = false;
         askedNanos = System.nanoTime() - BELIEVED_NANOS;
     }
 }

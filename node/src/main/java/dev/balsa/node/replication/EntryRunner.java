@@ -4,7 +4,9 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandParts;
+import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
+import dev.balsa.node.command.call.NumberedCommands;
 import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.command.script.Scripting;
@@ -40,11 +42,13 @@ public final class EntryRunner {
     private final CommandObserver observer;
     private final LongSupplier nanos;
     private final LongReplies longReplies;
+    final GroupTimes times = new GroupTimes();
     private final EntryReader entry = new EntryReader();
     private final Args args = new Args();
     private final RespWriter reply = new RespWriter(16 * 1024);
     private final WaitingRequests waitingRequests = new WaitingRequests(this::answered);
     private final WaitingRequests waitingReads = new WaitingRequests(this::answered);
+    private NumberedCommands numbered;
     private final ScriptReach reach;
     private final Scripting scripting;
     private Keyspace keyspace;
@@ -59,6 +63,7 @@ public final class EntryRunner {
     private long appliedWrites;
     private final Removals removals = new Removals();
     private @Nullable Onlooker onlooker;
+    private KeyChanges.@Nullable Follower follower;
     /** When the command in execution began, or the last one ended. */
     private long startNanos;
     private long hits;
@@ -80,9 +85,11 @@ public final class EntryRunner {
         this.longReplies = longReplies;
         this.keyspace = keyspace;
         this.reach = reach;
+        reach.slots(keyspace.slots());
         this.scripting = new Scripting(Commands.TABLE, reach);
         this.call = new Call(keyspace, args, reply, scripting);
-        this.ready = new ReadyKeys(keyspace, keyspace.waiters(), waitingRequests, scripting);
+        this.numbered = new NumberedCommands(keyspace, waitingRequests);
+        this.ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, scripting);
         this.readyForReads = new ReadyKeys(keyspace, keyspace.readers(), waitingReads, scripting);
         this.observer = observer;
         this.nanos = nanos;
@@ -117,10 +124,8 @@ public final class EntryRunner {
      * @param tracked whether those who keep copies of values are to hear of them
      */
     private void note(boolean named, boolean tracked) {
-        if (named || tracked) {
-            keyspace.changes(new KeyChanges(events, named, tracked));
-        } else if (keyspace.changes() != null) {
-            keyspace.changes(null);
+        if (named || tracked || follower != null) {
+            keyspace.changes(new KeyChanges(events, named, tracked, follower));
         }
     }
 
@@ -129,6 +134,11 @@ public final class EntryRunner {
         onlooker = by;
         removals.onlooker(by);
         scripting.witness(by);
+    }
+
+    /** Who hears which keys entries change; null: nobody. Hears that all have when the state is replaced. */
+    void follower(KeyChanges.@Nullable Follower by) {
+        follower = by;
     }
 
     /** How many functions there are. */
@@ -179,10 +189,7 @@ public final class EntryRunner {
         misses = 0;
     }
 
-    /**
-     * Goes on with another state: that of a snapshot. What became of those who wait here is in entries that are not
-     * applied.
-     */
+    /** Goes on with the state of a snapshot. What became of those who wait is in entries that are not applied. */
     public void restore(Keyspace restored, long index, long time) {
         longReplies.finish();
         keyspace = restored;
@@ -190,12 +197,18 @@ public final class EntryRunner {
         guest = null;
         waitingRequests.giveUp("the state was replaced by that of a snapshot");
         waitingReads.giveUp("the state was replaced by that of a snapshot");
-        ready = new ReadyKeys(restored, restored.waiters(), waitingRequests, scripting);
+        numbered = new NumberedCommands(restored, waitingRequests);
+        ready = new ReadyKeys(restored, restored.waiters(), numbered, scripting);
         readyForReads = new ReadyKeys(restored, restored.readers(), waitingReads, scripting);
         appliedIndex = index;
         logMillis = time;
         restored.time(time, time);
         restored.listener(removals);
+        reach.slots(restored.slots());
+        restored.slots().tell();
+        if (follower != null) {
+            follower.allChanged();
+        }
         if (onlooker != null) {
             onlooker.replaced();
         }
@@ -239,7 +252,7 @@ public final class EntryRunner {
     }
 
     private void endOfEntry(boolean tracked) {
-        note(false, false);
+        keyspace.changes(null);
         if (entry.hasParts()) {
             args.reset(new byte[0]); // a long command's bytes are not kept until the next one
         }
@@ -263,18 +276,22 @@ public final class EntryRunner {
     }
 
     private void applyForNobody() {
-        reply.protocol(2).limit(UNREAD_MAX_BYTES);
+        reply.limit(UNREAD_MAX_BYTES);
         reach.answers(null, true);
         call.touches(true);
         for (int k = 0; entry.next(args); k++) {
-            if (entry.hasParts() && !CommandParts.take(keyspace.longCommand(), args)) {
+            boolean whole = !entry.hasParts() || CommandParts.take(keyspace.longCommand(), args);
+            if (!whole || !numbered.begins(entry)
+                    || CommandSlots.barred(Commands.TABLE, args, keyspace, entry.slotsVersion()) != CommandSlots.HERE) {
                 continue;
             }
-            reply.reset();
+            reply.protocol(numbered.protocol()).reset();
             long seed = SeedSequence.ofCommand(entry.seed(), k);
             run(call, entry.database(), seed, entry.waits(), false);
             if (call.wish() != null) {
                 var _ = keepWaiting(call);
+            } else {
+                numbered.ran(reply);
             }
             tellChanges(null);
             serve(seed);
@@ -311,7 +328,9 @@ public final class EntryRunner {
     private long keepWaiting(Call on) {
         Waiters waiters = keyspace.waiters();
         waiters.forgetTouched();
-        return waiters.add(on.databaseIndex(), Objects.requireNonNull(on.wish()));
+        long id = waiters.add(on.databaseIndex(), Objects.requireNonNull(on.wish()));
+        numbered.waits(id);
+        return id;
     }
 
     private void applyFor(Batch batch) {
@@ -333,6 +352,12 @@ public final class EntryRunner {
             if (!read && entry.hasParts() && !CommandParts.take(keyspace.longCommand(), args)) {
                 command++;
                 request.notExecuted(new Request.Refusal.Busy("the leader changed meanwhile"), batch.asked(i, args));
+                continue;
+            }
+            int looked = read ? 0 : entry.slotsVersion();
+            if (Refusals.isElsewhere(request, args, batch.asked(i, args), keyspace, looked)
+                    || !numbered.begins(read ? null : entry) && Refusals.hasEnded(request, batch.asked(i, args))) {
+                command += read ? 0 : 1;
                 continue;
             }
             long seed = SeedSequence.ofCommand(entry.seed(), read ? command : command++);
@@ -391,6 +416,9 @@ public final class EntryRunner {
             request.notExecuted(new Request.Refusal.Busy("the function was loaded anew"), readArgs);
             return true;
         }
+        if (Refusals.isElsewhere(request, readArgs, readArgs, keyspace, 0)) {
+            return true;
+        }
         reply.reset();
         scripting.as72(true);
         reply.protocol(request.protocol()).limit(READ_MAX_BYTES);
@@ -401,7 +429,7 @@ public final class EntryRunner {
         long found = on.found();
         long missed = on.missed();
         run(on, request.database(), seed, true, request.takesParts());
-        note(false, false);
+        keyspace.changes(null);
         if (keyspace.sawDue() && !keyspace.source().isFollowed()) {
             discard(on.takeRest());
             return false;
@@ -504,13 +532,14 @@ public final class EntryRunner {
         if (call.wish() != null) {
             await(request, call);
         } else {
+            numbered.ran(reply);
             answer(request, call);
         }
     }
 
     private void ended(Request request, Args ran) {
         long now = nanos.getAsLong();
-        observer.ran(request, ran, now - startNanos);
+        observer.ran(request, ran, now - startNanos, now, times);
         startNanos = now;
     }
 
@@ -519,7 +548,7 @@ public final class EntryRunner {
         SlicedReply rest = ran.takeRest();
         if (reply.isLost()) {
             discard(rest);
-            tooLong(request);
+            Refusals.tooLong(request);
             return;
         }
         try {
@@ -532,16 +561,6 @@ public final class EntryRunner {
             // The command has run, here and elsewhere: only its client suffers.
             keyspace.listener().failed("reply", bug);
             request.outcomeUnknown("the reply failed");
-        }
-    }
-
-    private void tooLong(Request request) {
-        if (request.spec().isWrite()) {
-            request.outcomeUnknown("there is no memory for its reply");
-        } else {
-            reply.reset();
-            reply.error("ERR the reply is longer than " + READ_MAX_BYTES + " bytes, a third of the node's heap");
-            request.reply(reply.array(), 0, reply.length());
         }
     }
 
@@ -568,16 +587,7 @@ public final class EntryRunner {
             reply.error("ERR unknown command '" + on.args().text(0) + "'");
             return;
         }
-        if (SharedSettings.isOne(command.spec())) {
-            try {
-                SharedSettings.apply(on.args(), on.keyspace());
-            } catch (RuntimeException malformed) {
-                on.keyspace().listener().failed(command.spec().name(), malformed);
-            }
-            return;
-        }
-        if (Refusals.isForSource(command.spec(), on.keyspace())) {
-            on.reply().error(Refusals.FOLLOWS);
+        if (SharedSettings.takes(command.spec(), on) || Refusals.refusesForSource(command.spec(), on)) {
             return;
         }
         long changes = keyspace.changeCount();

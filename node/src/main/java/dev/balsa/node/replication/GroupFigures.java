@@ -14,6 +14,7 @@ import java.util.List;
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have left to be freed later
  * @param hits lookups of reads that found their key
  * @param failures commands that failed for a fault in their code
+ * @param slotsVersion how often the group's slots have changed
  */
 public record GroupFigures(
         List<Keys> keys,
@@ -27,7 +28,8 @@ public record GroupFigures(
         long hits,
         long misses,
         long failures,
-        Scripts scripts) {
+        Scripts scripts,
+        int slotsVersion) {
 
     /**
      * Keys of one database.
@@ -79,6 +81,7 @@ public record GroupFigures(
                 runner.misses(),
                 runner.removals().failures(),
                 new Scripts(keyspace.scripts().size(), keyspace.scripts().libraries().size(), runner.functions(),
-                        keyspace.scripts().bytes()));
+                        keyspace.scripts().bytes()),
+                keyspace.slots().version());
     }
 }

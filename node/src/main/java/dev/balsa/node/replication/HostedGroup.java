@@ -1,24 +1,34 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.census.KeyCensus;
+import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SharedUsers;
+import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.RaftHost;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +53,7 @@ public final class HostedGroup implements AutoCloseable {
     private final ExecutorService background;
     private final SavedState saved = new SavedState();
     private final CompletableFuture<Void> leading = new CompletableFuture<>();
-    private final GroupTimes times = new GroupTimes();
+    private final KeyCensus census;
     private final AtomicBoolean handingOver = new AtomicBoolean();
     private volatile RaftGroup raft;
     private volatile GroupFigures figures;
@@ -51,6 +61,10 @@ public final class HostedGroup implements AutoCloseable {
     private SharedUsers heardUsers = SharedUsers.NONE;
     private volatile Consumer<SharedMap> mapListener = map -> {};
     private SharedMap heardMap = SharedMap.NONE;
+    private SlotStates.Listener slotsListener = slots -> {};
+    private int heldVersion;
+    private volatile BitSet held;
+    private volatile ClusterState cluster = ClusterState.NONE;
 
     /**
      * What groups of a process share.
@@ -78,8 +92,9 @@ public final class HostedGroup implements AutoCloseable {
     public HostedGroup(
             ClusterMap.Group spec, SlotGroupConfig config, EventLoop loop, Surroundings shared, RaftHost host, RaftConfig raftConfig, long seed) {
         this.spec = spec;
+        this.held = spec.slotSet();
         this.background = shared.background();
-        Keyspace empty = new Keyspace(config.databases(), config.arenaMaxBytes());
+        Keyspace empty = newKeyspace(config);
         ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
         EntryRunner runner =
                 new EntryRunner(empty, new LongReplies(loop), shared.observer(), System::nanoTime, reach);
@@ -90,7 +105,7 @@ public final class HostedGroup implements AutoCloseable {
                 slots,
                 config,
                 new SlotGroupStateMachine.Parts(
-                        () -> new Keyspace(config.databases(), config.arenaMaxBytes()),
+                        () -> newKeyspace(config),
                         background,
                         new SnapshotTrigger(config.snapshotLogBytes(), this::saveQuietly),
                         views,
@@ -103,8 +118,19 @@ public final class HostedGroup implements AutoCloseable {
                         },
                         raftConfig.self(),
                         shared.onFailure()));
-        this.raft = host.start(raftConfig.withTimes(times), machine);
+        this.census = new KeyCensus(loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
+        this.raft = host.start(raftConfig.withTimes(runner.times), machine);
         loop.execute(() -> slots.open(raft));
+    }
+
+    private Keyspace newKeyspace(SlotGroupConfig config) {
+        Keyspace made = new Keyspace(config.databases(), config.arenaMaxBytes());
+        made.slots().listener(now -> {
+            if (made == slots.keyspace()) {
+                slotsListener.arrived(now);
+            }
+        });
+        return made;
     }
 
     public ClusterMap.Group spec() {
@@ -125,7 +151,7 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     public GroupTimes times() {
-        return times;
+        return slots.runner().times;
     }
 
     /** Figures of the data: as of now on the group's own loop, up to a tenth of a second old elsewhere. */
@@ -159,6 +185,12 @@ public final class HostedGroup implements AutoCloseable {
 
     private void publish() {
         figures = GroupFigures.of(slots.runner());
+        if (heldVersion != figures.slotsVersion()) {
+            heldVersion = figures.slotsVersion();
+            held = slots.keyspace().slots().held();
+        }
+        census.changed();
+        cluster = slots.keyspace().cluster();
         SharedUsers users = slots.keyspace().cluster().users();
         if (users.version() > heardUsers.version()) {
             heardUsers = users;
@@ -183,21 +215,72 @@ public final class HostedGroup implements AutoCloseable {
         });
     }
 
+    /** What the first group keeps for the cluster; a little behind. */
+    public ClusterState cluster() {
+        return cluster;
+    }
+
     /** The cluster map after everything that is committed by now. */
     public CompletableFuture<SharedMap> newestMap() {
-        CompletableFuture<SharedMap> answer = new CompletableFuture<>();
+        return newest(keyspace -> keyspace.cluster().map());
+    }
+
+    /** A look at the data after everything that is committed by now. */
+    public <T> CompletableFuture<T> newest(Function<Keyspace, T> look) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
-                slots.applied().execute(() -> answer.complete(slots.keyspace().cluster().map()));
+                look(look, answer);
             }
 
             @Override
             public void failed(RaftFailure failure) {
-                answer.completeExceptionally(new IllegalStateException("group 0 does not answer: " + failure));
+                answer.completeExceptionally(
+                        new IllegalStateException("group " + spec.id() + " does not answer: " + failure));
             }
         });
         return answer;
+    }
+
+    /** A look at the data as they are here, between two entries. */
+    public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        look(look, answer);
+        return answer;
+    }
+
+    private <T> void look(Function<Keyspace, T> look, CompletableFuture<T> answer) {
+        slots.applied().execute(() -> {
+            try {
+                answer.complete(look.apply(slots.keyspace()));
+            } catch (RuntimeException bug) {
+                answer.completeExceptionally(bug);
+            }
+        });
+    }
+
+    /** Who hears which keys entries change, null: nobody. Called within {@link #between}. */
+    public void follower(KeyChanges.@Nullable Follower by) {
+        slots.runner().follower(by);
+    }
+
+    /** Counts the changes of its slots; 0: there was none. A little behind. */
+    public int slotsVersion() {
+        return figures.slotsVersion();
+    }
+
+    /** The slots that the group has, a little behind; not to be changed. */
+    public BitSet heldSlots() {
+        return held;
+    }
+
+    /** Hears on the group's loop which slots it has, as soon as some have come. */
+    public void onSlots(SlotStates.Listener listener) {
+        slots.loop().execute(() -> {
+            slotsListener = listener;
+            listener.arrived(slots.keyspace().slots());
+        });
     }
 
     /** As {@link #onUsers}, of the cluster map. */
@@ -227,6 +310,18 @@ public final class HostedGroup implements AutoCloseable {
                     slots.release();
                     handingOver.set(false);
                 }, slots.loop());
+    }
+
+    /**
+     * Raft address of the member to hand over to: of those who may lead and are alive the one that has most of the log;
+     * null: there is none.
+     */
+    public @Nullable String successor(Predicate<String> may) {
+        return raft.status().followers().stream()
+                .filter(follower -> follower.alive() && may.test(follower.peer()))
+                .max(Comparator.comparingLong(GroupStatus.Follower::matchIndex))
+                .map(GroupStatus.Follower::peer)
+                .orElse(null);
     }
 
     /** Writes that come wait from now on. Completes when the outcome of all before is known. */
@@ -320,7 +415,7 @@ public final class HostedGroup implements AutoCloseable {
             }
             Snapshot data = slots.keyspace().snapshot();
             moment.run();
-            result.complete(new View(data, slots.keyspace().usedBytes(), () -> slots.loop().execute(() -> {
+            result.complete(new View(spec.id(), data, slots.keyspace().usedBytes(), () -> slots.loop().execute(() -> {
                 data.close();
                 views.closed();
             })));
@@ -334,7 +429,7 @@ public final class HostedGroup implements AutoCloseable {
      * @param usedBytes that the data take in memory
      * @param end gives it back
      */
-    public record View(Snapshot data, long usedBytes, Runnable end) implements AutoCloseable {
+    public record View(int group, Snapshot data, long usedBytes, Runnable end) implements AutoCloseable {
         @Override
         public void close() {
             end.run();
@@ -352,6 +447,16 @@ public final class HostedGroup implements AutoCloseable {
 
     /** @param index the applied index that {@code hex} is the state after */
     public record Digest(long index, String hex) {}
+
+    /** Which keys take the memory, as far as that is known; null where the group is not led. */
+    public CompletableFuture<@Nullable KeyCounts> keyCounts() {
+        return onLoop(census::counts);
+    }
+
+    /** What was known when all keys were counted last; null: never, or the group is not led here. */
+    public @Nullable KeyCounts lastKeyCounts() {
+        return census.lastCounts();
+    }
 
     /** Number of keys of a slot in database 0. */
     public CompletableFuture<Long> countKeysInSlot(int slot) {
@@ -375,16 +480,25 @@ public final class HostedGroup implements AutoCloseable {
         });
     }
 
-    private <T> CompletableFuture<T> onLoop(java.util.function.Supplier<T> work) {
+    private <T extends @Nullable Object> CompletableFuture<T> onLoop(java.util.function.Supplier<T> work) {
         if (slots.loop().inEventLoop()) {
             return CompletableFuture.completedFuture(work.get());
         }
         return CompletableFuture.supplyAsync(work, slots.loop());
     }
 
+    /** Closes a replica whose group has ended: who still waits for an answer asks another group. */
+    public void end() {
+        slots.loop().submit(slots::leaderStop).syncUninterruptibly();
+        close();
+    }
+
     @Override
     public void close() {
-        slots.loop().submit(slots::close).syncUninterruptibly();
+        slots.loop().submit(() -> {
+            census.close();
+            slots.close();
+        }).syncUninterruptibly();
         raft.close();
         slots.loop().submit(() -> views.whenClosed(slots.keyspace()::close)).syncUninterruptibly();
     }

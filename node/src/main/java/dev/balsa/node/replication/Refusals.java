@@ -1,6 +1,10 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.held.HeldBack;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
@@ -56,6 +60,54 @@ final class Refusals {
         }
         boolean own = spec.name().startsWith("balsa|");
         return !own || spec.name().startsWith("balsa|exec") || ScriptReach.runs(spec);
+    }
+
+    /** As {@link #isForSource}; then the command has its answer. */
+    static boolean refusesForSource(CommandSpec spec, Call call) {
+        boolean refused = isForSource(spec, call.keyspace());
+        if (refused) {
+            call.reply().error(FOLLOWS);
+        }
+        return refused;
+    }
+
+    /**
+     * Tells a request that the group does not hold the slots of all its keys, or has lent some; false if neither is so.
+     *
+     * @param run what would run; {@code asked}: what the request has asked for
+     * @param version of the slots for which it was looked at before
+     */
+    static boolean isElsewhere(Request request, Args run, Args asked, Keyspace keyspace, int version) {
+        if (version == keyspace.slots().version() && keyspace.loans().isEmpty()) {
+            return false;
+        }
+        int slot = CommandSlots.barred(Commands.TABLE, run, keyspace, version);
+        if (slot != CommandSlots.HERE) {
+            boolean lent = keyspace.loans().isLent(slot);
+            request.notExecuted(lent ? new Refusal.Busy(HeldBack.LENT) : new Refusal.Moving(slot), asked);
+        }
+        return slot != CommandSlots.HERE;
+    }
+
+    /** Tells a request that its sender has ended; always true. */
+    static boolean hasEnded(Request request, Args asked) {
+        request.notExecuted(new Refusal.NotLeader(""), asked);
+        return true;
+    }
+
+    /** No heap holds the reply. */
+    static void tooLong(Request request) {
+        if (request.spec().isWrite()) {
+            request.outcomeUnknown("there is no memory for its reply");
+        } else {
+            error(request, "ERR the reply is longer than " + EntryRunner.READ_MAX_BYTES
+                    + " bytes, a third of the node's heap");
+        }
+    }
+
+    /** A write is longer than the limit. */
+    static void tooLong(Request request, int bytes, int most) {
+        error(request, "ERR command of " + bytes + " bytes is larger than command-max-bytes (" + most + ")");
     }
 
     /** Answers with an error. */

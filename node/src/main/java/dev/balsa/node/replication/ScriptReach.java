@@ -1,8 +1,9 @@
 package dev.balsa.node.replication;
 
-import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
@@ -30,6 +31,7 @@ final class ScriptReach implements Scripting.Surroundings {
     private @Nullable Request answered;
     private @Nullable ScriptWatch watch;
     private boolean fromLog;
+    private SlotStates states = new SlotStates();
 
     /** For a group whose scripts' messages nobody hears. */
     ScriptReach(List<SlotRange> owned) {
@@ -138,14 +140,19 @@ final class ScriptReach implements Scripting.Surroundings {
         }
     }
 
+    /** Which slots the group has, once some have moved. */
+    void slots(SlotStates now) {
+        states = now;
+    }
+
     @Override
     public boolean owns(int slot) {
-        return slots.get(slot);
+        return states.version() == 0 ? slots.get(slot) : states.holds(slot);
     }
 
     @Override
     public boolean ownsAll() {
-        return all;
+        return states.version() == 0 ? all : states.holdsAll();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -86,6 +87,19 @@ public final class SharedSettings {
     /** Whether a command of an entry is one that {@link #apply} takes. */
     public static boolean isOne(CommandSpec spec) {
         return spec.name().equals("config|set");
+    }
+
+    /** Whether it was one, and what the log says is in force now. */
+    static boolean takes(CommandSpec spec, Call call) {
+        if (!isOne(spec)) {
+            return false;
+        }
+        try {
+            apply(call.args(), call.keyspace());
+        } catch (RuntimeException malformed) {
+            call.keyspace().listener().failed(spec.name(), malformed);
+        }
+        return true;
     }
 
     /** Takes over what the log says. */

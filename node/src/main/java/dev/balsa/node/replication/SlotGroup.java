@@ -2,11 +2,12 @@ package dev.balsa.node.replication;
 
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.held.HeldBack;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
-import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
@@ -59,6 +60,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private final EntryForm form;
     private final SharedSettings.OnTheWay settings = new SharedSettings.OnTheWay();
     private final ScriptWatch watch;
+    private final HeldBack held;
     private Runnable onChange = () -> {};
     /** Nothing is proposed while this is there; done when nothing is in flight. */
     private @Nullable CompletableFuture<Void> quiet;
@@ -86,6 +88,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         this.longWrites = new LongWrites(new LongWritesOwner(), applied, runner, clock, seeds);
         this.eviction = new Eviction(seeds, loop, environment, this);
         this.form = new EntryForm(runner, applied);
+        this.held = new HeldBack(loop, () -> keyspace().loans(), config.waitingMaxBytes(), this::accept);
         runner.longReplies().onEnd(() -> housekeeping.schedule(true));
     }
 
@@ -165,7 +168,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     }
 
     private void accept(Request request, Args args) {
-        if (watch.takes(request, args, this::accept)) {
+        if (watch.takes(request, args, this::accept) || held.takes(request, args)) {
             return;
         }
         timer.changed();
@@ -187,8 +190,9 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         if (!leads) {
             refuseNotLeader(request, args);
         } else if (bytes > config.commandMaxBytes()) {
-            Refusals.error(request, "ERR command of " + bytes + " bytes is larger than command-max-bytes ("
-                    + config.commandMaxBytes() + ")");
+            Refusals.tooLong(request, bytes, config.commandMaxBytes());
+        } else if (Refusals.isElsewhere(request, args, args, keyspace(), 0)) {
+            return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.makesRoom()) {
             Refusals.error(request, "OOM command not allowed when used memory > 'maxmemory'.");
         } else if (waitingBytes + (bytes > LongWrites.WHOLE_MAX_BYTES ? 0 : bytes) > config.waitingMaxBytes()) {
@@ -250,16 +254,13 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     private Batch batchWithRoom(int bytes) {
         Batch last = waiting.peekLast();
-        if (last == null
-                || last.size() >= config.entryMaxCommands()
+        if (last == null || last.size() >= config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > config.entryMaxBytes()) {
-            last = batches.take();
+            last = batches.take().under(keyspace().slots().version());
             waiting.add(last);
         }
         return last;
     }
-
-    // -- one turn -------------------------------------------------------------------------------------------------
 
     private void scheduleFlush() {
         if (!flushScheduled) {
@@ -361,6 +362,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         timer.changed();
         eviction.evictMore();
         blocked.look();
+        held.look();
         housekeeping.schedule(keyspace().reclaim(1));
         scheduleFlushIfNeeded();
     }
@@ -420,6 +422,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             batches.giveBack(batch);
         }
         longWrites.stop(why);
+        held.refuseAll();
         form.stop();
         tellIfQuiet();
     }
@@ -481,8 +484,6 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         }
     }
 
-    // -- refusals -------------------------------------------------------------------------------------------------
-
     @Override
     public void refused(Batch refusedReads, RaftFailure failure) {
         refusals.all(refusedReads, null, failure);
@@ -497,8 +498,6 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     public void refuseNotLeader(Request request, Args args) {
         refusals.notLeader(request, args, log().leadership().leader());
     }
-
-    // -- housekeeping ---------------------------------------------------------------------------------------------
 
     @Override
     public long clockMillis() {
@@ -560,6 +559,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         housekeeping.close();
         timer.close();
         blocked.close();
+        held.refuseAll();
     }
 
     /** What the writes that go in parts need of the group. */

@@ -84,9 +84,13 @@ public final class SlotGroupStateMachine implements StateMachine {
     public void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
         group.scripts().verdicts().committed(data);
         int bytes = data.remaining();
+        GroupTimes times = group.runner().times;
+        GroupTimes.Way way = proposal == null ? null : times.committedWay();
         Runnable work = () -> {
             long began = System.nanoTime();
+            times.applies(way);
             guarded(() -> group.apply(index, term, data, proposal));
+            times.applies(null);
             trigger.applied(bytes, System.nanoTime() - began, group.keyspace().usedBytes());
         };
         if (proposal == null) {

@@ -3,10 +3,12 @@ package dev.balsa.node.replication;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbListener;
+import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.GroupPlan;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SharedUsers;
@@ -33,7 +35,11 @@ public final class SnapshotFiles {
     /** There if an entry has said that commands have the effects of Redis 7.2 throughout. */
     private static final String AS_7_2 = "balsa-as-7.2";
     private static final String STOP_LEASE = "balsa-stop-lease";
+    private static final String GROUPS = "balsa-groups";
     private static final String SOURCE = "balsa-source";
+    private static final String SENDERS = "balsa-senders";
+    private static final String LOANS = "balsa-loans";
+    private static final String SLOTS = RdbMerge.SLOTS_FIELD;
 
     private SnapshotFiles() {}
 
@@ -58,8 +64,20 @@ public final class SnapshotFiles {
         if (!cluster.stopLease().equals(StopLease.NONE)) {
             fields.put(STOP_LEASE, cluster.stopLease().toBytes());
         }
+        if (cluster.groups().version() > 0) {
+            fields.put(GROUPS, cluster.groups().toBytes());
+        }
         if (view.source().length > 0) {
             fields.put(SOURCE, view.source());
+        }
+        if (view.slots().length > 0) {
+            fields.put(SLOTS, view.slots());
+        }
+        if (view.senders().length > 0) {
+            fields.put(SENDERS, view.senders());
+        }
+        if (view.loans().length > 0) {
+            fields.put(LOANS, view.loans());
         }
         byte[] scripts = view.scripts().toBytes();
         if (scripts.length > 0) {
@@ -104,6 +122,7 @@ public final class SnapshotFiles {
         if (time.waiters.length > 0) {
             into.waiters().restore(time.waiters);
         }
+        into.slots().restore(time.slots);
         return time.millis;
     }
 
@@ -112,6 +131,7 @@ public final class SnapshotFiles {
         long millis;
         byte[] marks = {};
         byte[] waiters = {};
+        byte[] slots = {};
 
         LogTime(Keyspace keyspace) {
             this.keyspace = keyspace;
@@ -127,6 +147,8 @@ public final class SnapshotFiles {
                 marks = value;
             } else if (name.equals(WAITERS)) {
                 waiters = value;
+            } else if (name.equals(SLOTS)) {
+                slots = value;
             } else if (name.equals(USERS)) {
                 keyspace.cluster(keyspace.cluster().with(SharedUsers.of(value)));
             } else if (name.equals(MAP)) {
@@ -134,8 +156,14 @@ public final class SnapshotFiles {
                 keyspace.cluster(keyspace.cluster().with(map));
             } else if (name.equals(STOP_LEASE)) {
                 keyspace.cluster(keyspace.cluster().with(StopLease.of(value)));
+            } else if (name.equals(GROUPS)) {
+                keyspace.cluster(keyspace.cluster().with(GroupPlan.of(value)));
             } else if (name.equals(SOURCE)) {
                 keyspace.source().restore(value);
+            } else if (name.equals(SENDERS)) {
+                keyspace.senders().restore(value);
+            } else if (name.equals(LOANS)) {
+                keyspace.loans().restore(value);
             } else if (name.equals(AS_7_2)) {
                 keyspace.scripts().seeAs72();
             } else if (name.equals(SCRIPTS)) {

@@ -5,6 +5,7 @@ import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.Waiters.Waiter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -78,7 +79,18 @@ final class WaitingRequests implements ReadyKeys.Listener {
 
     @Override
     public void ended(Waiter waiter, Waiters.End how, RespWriter reply) {
-        answer(waiter, false, reply);
+        Waiting waiting = requests.get(waiter.id());
+        // The front behind a link that numbers its writes has it wait at the next leader.
+        if (waiting == null
+                || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sender() == 0)) {
+            answer(waiter, false, reply);
+            return;
+        }
+        requests.remove(waiter.id());
+        ids.remove(waiting.request());
+        byte[] key = waiter.keys().getFirst().copy();
+        waiting.request().notExecuted(how == Waiters.End.TERM ? new Request.Refusal.NotLeader("")
+                : new Request.Refusal.Moving(Slots.slot(key, 0, key.length)), waiting.words());
     }
 
     private void answer(Waiter waiter, boolean served, RespWriter reply) {

@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 
 /** The commands of an appendonly file, one after the other. Owned by one thread. */
-final class AofReader {
+public final class AofReader {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int COMMAND_MAX_BYTES = Integer.MAX_VALUE - 64;
     private static final int ARGUMENTS_MAX = 1 << 28;
@@ -32,7 +32,7 @@ final class AofReader {
     private boolean torn;
 
     /** @param from where the first command begins */
-    AofReader(Path file, FileChannel channel, long from) throws IOException {
+    public AofReader(Path file, FileChannel channel, long from) throws IOException {
         this.file = file;
         this.channel = channel;
         before = from;
@@ -40,12 +40,12 @@ final class AofReader {
     }
 
     /** Where the command that {@link #next} gave last begins, or, at the end, what is left of one. */
-    long offset() {
+    public long offset() {
         return before + start;
     }
 
     /** Whether the file ended within a command. */
-    boolean isTorn() {
+    public boolean isTorn() {
         return torn;
     }
 
@@ -54,7 +54,7 @@ final class AofReader {
     }
 
     /** Makes {@code into} the next command, valid until the one after it; false at the end of the file. */
-    boolean next(Args into) throws IOException {
+    public boolean next(Args into) throws IOException {
         do {
             start = at;
             if (!has(1)) {

@@ -100,6 +100,11 @@ final class AofRun {
             select(in, words.text(1));
             return;
         }
+        SlotsEmptied emptied = SlotsEmptied.of(words);
+        if (emptied != null) {
+            emptied.run(keyspace);
+            return;
+        }
         Command command = Commands.TABLE.find(words);
         if (command == null) {
             throw in.problem("unknown command '" + shown(words) + "'");

@@ -38,6 +38,15 @@ public final class RedisData {
 
     /** Hears what there is to say while files are read. */
     public interface Hearer {
+        /** Of one who has heard it all before. */
+        Hearer NONE = new Hearer() {
+            @Override
+            public void odd(String line) {}
+
+            @Override
+            public void moved(Path file, long bytes) {}
+        };
+
         /** Something was mended or left out: one line for people. */
         void odd(String line);
 
@@ -156,6 +165,20 @@ public final class RedisData {
     /** Whether these are appendonly files. */
     public boolean isAppendOnly() {
         return appendOnly;
+    }
+
+    /** The dump that it begins with, if there is one and commands follow in files of their own; else null. */
+    @Nullable Path base() throws IOException {
+        return files.size() > 1 && isDump(files.getFirst()) ? files.getFirst() : null;
+    }
+
+    /** What comes behind {@link #base}. */
+    RedisData changes() {
+        return new RedisData(place, files.subList(1, files.size()), true);
+    }
+
+    List<Path> files() {
+        return files;
     }
 
     /** Other data that lies there and does not count. */

@@ -2,8 +2,14 @@ package dev.balsa.node.takeover;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.engine.rdb.RdbSaveOptions;
+import dev.balsa.node.engine.rdb.RdbWriter;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * The data of a Redis in this process's memory, on its way to the groups. Nothing reaches them before all of it was
@@ -18,18 +24,26 @@ public final class Staging implements AutoCloseable {
     private final Snapshot view;
 
     private Staging(RedisData data, Keyspace keyspace) {
+        this(data, keyspace, keyspace.snapshot());
+    }
+
+    private Staging(RedisData data, Keyspace keyspace, Snapshot view) {
         this.data = data;
         this.keyspace = keyspace;
-        view = keyspace.snapshot();
+        this.view = view;
     }
 
     /** Reads everything. What died of its deadline is left out. */
     public static Staging load(RedisData data, RedisData.Hearer hearer) throws IOException {
+        return at(data, hearer, System.currentTimeMillis());
+    }
+
+    /** As {@link #load}, with what has died by another time. */
+    public static Staging at(RedisData data, RedisData.Hearer hearer, long now) throws IOException {
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
         boolean loaded = false;
         try {
             data.load(keyspace, hearer);
-            long now = System.currentTimeMillis();
             keyspace.time(now, now);
             while (keyspace.nextDeadlineMillis() <= now) {
                 keyspace.removeDue(Integer.MAX_VALUE);
@@ -44,11 +58,22 @@ public final class Staging implements AutoCloseable {
         }
     }
 
-    /** Reads everything, also what is due: whoever wrote it may have prolonged it since. */
+    /**
+     * Reads everything, also what is due: whoever wrote it may have prolonged it since. Of a dump with changes behind
+     * it, only keys that change need memory.
+     */
     public static Staging whole(RedisData data, RedisData.Hearer hearer) throws IOException {
+        Path base = data.base();
+        NamedKeys named = base == null ? null : NamedKeys.in(data.changes().files());
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
         boolean loaded = false;
         try {
+            if (base != null && named != null) {
+                Staging passing = new Staging(data, keyspace,
+                        new PassingView(base, named, data.changes(), keyspace, hearer));
+                loaded = true;
+                return passing;
+            }
             data.load(keyspace, hearer);
             keyspace.time(0, 0);
             Staging staging = new Staging(data, keyspace);
@@ -101,6 +126,25 @@ public final class Staging implements AutoCloseable {
     /** Visits all keys, database by database. May be called once. */
     public void forEach(Snapshot.Visitor visitor) {
         view.forEach(visitor);
+    }
+
+    /** The same for the same keys and values. Instead of {@link #forEach}. */
+    public String digest() {
+        return StateDigest.of(view).toString();
+    }
+
+    /**
+     * What clients can see of the keys of some slots each. Instead of {@link #forEach}.
+     *
+     * @param exact whether deadlines count; else only whether there is one
+     */
+    public List<ContentDigest> contents(List<BitSet> slots, boolean exact) {
+        return ContentDigest.of(view, slots, exact);
+    }
+
+    /** Writes all keys as a file that Redis loads. Instead of {@link #forEach}. */
+    public void save(Path file) throws IOException {
+        RdbWriter.save(view, file, RdbSaveOptions.plain(System.currentTimeMillis() / 1000, keyspace.usedBytes()));
     }
 
     /** How many keys, and from where. */

@@ -27,7 +27,8 @@ class LauncherTest {
             cp launcher "$at/balsa"
             : > "$at/node/target/balsa-node-1.jar"
             printf 'JAVA_VERSION="25.0.1"\\n' > jdk/release
-            printf '#!/bin/sh\\necho "locale $LC_ALL"\\necho "stops threads by $_JAVA_SR_SIGNUM"\\nfor word; do echo "<$word>"; done\\n' > jdk/bin/java
+            printf '#!/bin/sh\\necho "locale $LC_ALL"\\necho "stops threads by $_JAVA_SR_SIGNUM"\\n' > jdk/bin/java
+            echo 'for word; do echo "<$word>"; case $word in *Output=*) : > "${word#*=}";; esac; done' >> jdk/bin/java
             chmod +x jdk/bin/java "$at/balsa"
             """;
 
@@ -103,6 +104,16 @@ class LauncherTest {
                 + "touch server-1.jsa node-2.jsa; cd - >/dev/null\n"
                 + "\"$at/balsa\" server; ls $at/cache"))
                 .contains("/balsa-2/cache/server-2.jsa>", "\nnode-2.jsa").doesNotContain("\nserver-1.jsa");
+    }
+
+    @Test
+    void what_java_has_learned_by_train_is_used_by_servers_of_that_build() throws Exception {
+        assertThat(shell(Map.of(),
+                "at=balsa-1\n" + INSTALL + "\"$at/balsa\" train; \"$at/balsa\" node; ls $at/node/target"))
+                .contains("<-XX:AOTCache=", "/node/target/server.aot>\n<-XX:+VerifySharedSpaces>\n", "\nserver.aot\n")
+                .doesNotContain(".jsa", ".log");
+        assertThat(shell(Map.of(), "at=balsa-2\n" + INSTALL + "touch -d '1 hour ago' $at/node/target/server.aot\n"
+                + "\"$at/balsa\" node; ls $at/node/target")).contains("server.jsa>").doesNotContain("server.aot");
     }
 
     @Test

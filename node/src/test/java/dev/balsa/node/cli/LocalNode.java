@@ -50,6 +50,10 @@ public final class LocalNode {
         return port;
     }
 
+    public boolean hasEnded() {
+        return exit.isDone();
+    }
+
     /** As soon as it leads. */
     RespClient connect() {
         return LocalServer.connect(port);

@@ -160,7 +160,7 @@ class LookingOnTest {
         client.send("EVAL", "for i = 1, 200 do redis.call('SADD', KEYS[1], 'm' .. i) end", "1", "large");
         client.reply();
         client.call("SET small 1");
-        client.call("UNLINK large small");
+        client.call("UNLINK large small large");
         assertThat(info("lazyfreed_objects")).isEqualTo("1");
         client.call("MSET a 1 b 1");
         client.call("FLUSHALL SYNC");

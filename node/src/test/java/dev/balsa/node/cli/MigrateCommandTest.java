@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** {@code balsa migrate} from a redis-server that goes on meanwhile. */
@@ -23,17 +25,44 @@ class MigrateCommandTest {
     private static final int SECONDS = 60;
     private static final int SESSIONS = 100;
 
+    /** Over keys of three groups, where there are so many. */
+    private static final String CROSSING = """
+            RPUSH {a}list 1 2 3
+            LMOVE {a}list {b}list LEFT RIGHT
+            RPOPLPUSH {a}list {c}list
+            MSET {a}1 x {b}1 y {c}1 z {a}2 x {b}2 y
+            PEXPIRE {a}2 900000
+            RENAME {a}2 {b}2
+            RENAMENX {a}1 {c}2
+            COPY {b}1 {a}3 DB 3
+            COPY {b}1 {c}1 REPLACE
+            SADD {a}set 1 2 3
+            SADD {b}set 3 4
+            SMOVE {a}set {b}set 1
+            SUNIONSTORE {c}set {a}set {b}set
+            SINTERSTORE {b}set {a}set {c}none
+            PFADD {a}log 1 2 3
+            PFMERGE {b}log {a}log
+            MULTI
+            SDIFFSTORE {b}left {c}set {a}set
+            INCR {a}n
+            DEL {a}set {b}1
+            EXEC
+            """;
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     @TempDir
     private Path directory;
 
-    @Test
-    void a_running_redis_moves_over_with_sessions_that_it_keeps_alive() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void a_running_redis_moves_over_with_sessions_that_it_keeps_alive(int groups) throws Exception {
         Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
         try (RedisServer redis = RedisServer.start(redisDirectory); RespClient source = connect(redis.port())) {
-            LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
+            LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups",
+                    "" + groups);
             String[] fromTo = {"redis://127.0.0.1:" + redis.port(), "--to", "127.0.0.1:" + node.port()};
             try (RespClient target = node.connect()) {
                 ask(source, "FUNCTION", "LOAD",
@@ -59,11 +88,17 @@ class MigrateCommandTest {
                 ask(source, "EXEC");
                 ask(source, "SELECT", "0");
                 renew(source);
+                for (String line : CROSSING.lines().toList()) {
+                    assertThat(ask(source, line.split(" "))).as(line).doesNotContain("ERR");
+                }
+                Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> run("migrate", "verify", fromTo) == 0);
+                assertThat(out.toString()).contains("all equal");
                 Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> run("migrate", "finish", fromTo) == 0);
                 assertThat(migration.get(SECONDS, TimeUnit.SECONDS)).isZero();
                 assertThat(ask(source, "SET", "late", "1")).contains("NOREPLICAS");
                 assertThat(ask(target, "SET", "a", "1")).contains("OK");
                 assertThat(ask(target, "LRANGE", "list", "0", "-1")).contains("a", "b");
+                assertThat(ask(target, "LRANGE", "{b}list", "0", "-1")).contains("1");
                 assertThat(ask(target, "FCALL", "one", "0")).contains("1");
                 assertThat(ask(target, "EXISTS", "foreign")).contains("0");
                 ask(target, "SELECT", "3");

@@ -22,7 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PrometheusTest {
     private static final Path PROMETHEUS = Path.of("/usr/bin/prometheus");
     private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
-    /** Of the dashboards and alerts that come with redis_exporter, and of our own. */
+    private static final Path DASHBOARD = Path.of("../deploy/helm/balsa/files/dashboard.json");
+    /** Of the dashboards and alerts that come with redis_exporter, and of our alerts. */
     private static final List<String> EXPRESSIONS = List.of(
             "max(max_over_time(redis_uptime_in_seconds[1m]))",
             "sum(redis_connected_clients)",
@@ -169,13 +172,22 @@ class PrometheusTest {
                 .redirectErrorStream(true).redirectOutput(root.resolve("prometheus.log").toFile()).start();
         try {
             await().until(() -> query(port, "sum(up) == 3"));
-            for (String expression : EXPRESSIONS) {
+            for (String expression : Stream.concat(EXPRESSIONS.stream(), ofPanels().stream()).toList()) {
                 await().alias(expression).until(() -> query(port, expression));
             }
         } finally {
             prometheus.destroy();
             assertThat(prometheus.waitFor(30, TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    /** What the panels of our dashboard ask, as Grafana would send it. */
+    private static List<String> ofPanels() throws IOException {
+        Pattern one = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
+        List<String> found = one.matcher(Files.readString(DASHBOARD)).results().map(expr -> expr.group(1)
+                .replace("\\\"", "\"").replace("$job", ".*").replace("$__rate_interval", "10s")).toList();
+        assertThat(found).hasSizeGreaterThan(20).noneMatch(expression -> expression.contains("$"));
+        return found;
     }
 
     /** Whether the expression returns something. */

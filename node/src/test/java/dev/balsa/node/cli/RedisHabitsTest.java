@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,7 @@ class RedisHabitsTest {
                 Integer.toString(Ports.free()));
         try (RespClient client = node.connect()) {
             scripts(client);
-            socket();
+            socket(client);
             port(client);
             settings(client);
             users(client);
@@ -42,6 +43,9 @@ class RedisHabitsTest {
     }
 
     private static void scripts(RespClient client) throws IOException {
+        for (String wait : List.of("WAIT 0", "WAITAOF 1 0")) {
+            assertThat(ask(client, (wait + " " + Long.MAX_VALUE).split(" "))).isEqualTo("-ERR timeout is out of range");
+        }
         assertThat(ask(client, "CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
         assertThat(ask(client, "SET", "k", "v")).startsWith("-OOM ");
         assertThat(ask(client, "CONFIG", "SET", "maxmemory", "100mb")).isEqualTo("OK");
@@ -61,7 +65,7 @@ class RedisHabitsTest {
         assertThat(ask(client, "EVAL", gathers, "0")).isEqualTo("(integer) 800000");
     }
 
-    private void socket() throws IOException {
+    private void socket(RespClient client) throws IOException {
         Path file = directory.resolve("redis.sock");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rwxrwx---");
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
@@ -71,6 +75,7 @@ class RedisHabitsTest {
                 // Until all of it is there.
             }
             assertThat(new String(reply.array(), StandardCharsets.US_ASCII)).isEqualTo("+PONG\r\n");
+            assertThat(ask(client, "CLIENT", "LIST")).contains("addr=" + file + ":0 ").contains(" flags=U ");
         }
     }
 

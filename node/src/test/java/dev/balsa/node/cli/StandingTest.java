@@ -20,6 +20,15 @@ final class StandingTest {
         return new ClusterMap.Node(String.valueOf(i).repeat(40), "db" + i, 6379, 6479, 16379);
     }
 
+    @Test
+    void a_group_that_one_node_alone_has_is_not_left_to_nobody() {
+        ClusterReport all = report(3, 0, 0);
+        ClusterMap.Group alone = new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
+        ClusterReport report = new ClusterReport(new ClusterMap(1, NODES, List.of(alone)), all.answers());
+        assertThat(Standing.objection(report, NODES.get(0))).contains("on no other node");
+        assertThat(Standing.objection(report, NODES.get(1))).isNull();
+    }
+
     /** Node 1 leads group 2; the lags are those of nodes 2 and 3, -1: down. */
     private static ClusterReport report(int members, long... lags) {
         List<ClusterMap.Node> nodes = NODES.subList(0, members);

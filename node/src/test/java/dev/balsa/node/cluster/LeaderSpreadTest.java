@@ -2,12 +2,14 @@ package dev.balsa.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.raft.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class LeaderSpreadTest {
@@ -17,7 +19,7 @@ class LeaderSpreadTest {
     private final FakeGroup first = new FakeGroup("g1", "node2:1");
     private final FakeGroup second = new FakeGroup("g2", "node3:1");
     private long after = AFTER;
-    private final LeaderSpread spread = new LeaderSpread(List.of(first, second), () -> after);
+    private final LeaderSpread spread = new LeaderSpread(() -> List.of(first, second), () -> after);
     private long now = 1_000;
 
     @Test
@@ -102,18 +104,54 @@ class LeaderSpreadTest {
     }
 
     @Test
+    void what_is_wished_is_done_at_once_and_tried_again_soon() {
+        after = 0;
+        second.leads = false;
+        first.wished = true;
+        pass(2_000);
+        assertThat(moves).hasSize(1);
+        first.move.complete(false);
+        pass(300_000);
+        assertThat(moves).hasSize(2);
+    }
+
+    @Test
+    void a_drained_node_leads_nothing_and_a_wished_one_what_it_is_to() {
+        ClusterMap map = map(List.of("c", "a", "b"));
+        Wishes wishes = Wishes.NONE.drain("a", true).lead(1, "b").lead(2, "a");
+        assertThat(map.groups().stream().map(group -> PreferredLeaders.of(map, group, wishes)))
+                .containsExactly("b", "b", "c", "c", "b", "c");
+        assertThat(PreferredLeaders.of(map, map.groups().getFirst(), wishes.drain("b", true).drain("c", true)))
+                .isEmpty();
+    }
+
+    @Test
     void preferred_leaders_are_spread_evenly_whatever_order_the_nodes_are_named_in() {
         List<String> names = List.of("c", "a", "b");
         List<String> preferred = new ArrayList<>();
         ClusterMap map = map(names);
-        map.groups().forEach(group -> preferred.add(PreferredLeaders.of(map, group)));
+        map.groups().forEach(group -> preferred.add(PreferredLeaders.of(map, group, Wishes.NONE)));
         assertThat(preferred).containsExactly("a", "b", "c", "a", "b", "c");
         ClusterMap other = map(List.of("b", "c", "a"));
-        assertThat(other.groups().stream().map(group -> PreferredLeaders.of(other, group))).containsExactlyElementsOf(preferred);
+        assertThat(other.groups().stream().map(group -> PreferredLeaders.of(other, group, Wishes.NONE))).containsExactlyElementsOf(preferred);
+    }
+
+    @Test
+    void one_node_of_a_machine_leads_for_all_that_run_there() {
+        ClusterMap one = map(List.of("c", "a", "b"), name -> "host");
+        assertThat(one.groups().stream().map(group -> PreferredLeaders.of(one, group, Wishes.NONE))).containsOnly("a");
+        ClusterMap two = map(List.of("c", "a", "b"), name -> name.equals("c") ? "second" : "first");
+        assertThat(two.groups().stream().map(group -> PreferredLeaders.of(two, group, Wishes.NONE)))
+                .containsExactly("a", "c", "a", "c", "a", "c");
     }
 
     private static ClusterMap map(List<String> names) {
-        List<ClusterMap.Node> nodes = names.stream().map(name -> new ClusterMap.Node(name, "host", 1, 2, 3)).toList();
+        return map(names, name -> "host-" + name);
+    }
+
+    private static ClusterMap map(List<String> names, UnaryOperator<String> hostOf) {
+        List<ClusterMap.Node> nodes =
+                names.stream().map(name -> new ClusterMap.Node(name, hostOf.apply(name), 1, 2, 3)).toList();
         List<ClusterMap.Group> groups = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             groups.add(new ClusterMap.Group(i, List.of(new SlotRange(i, i)), names));
@@ -136,6 +174,7 @@ class LeaderSpreadTest {
         private boolean leads = true;
         private boolean alive = true;
         private boolean saves;
+        private boolean wished;
         private long term = 1;
         private long lag;
         private long otherMatch = 1_000;
@@ -158,6 +197,11 @@ class LeaderSpreadTest {
         @Override
         public String preferred() {
             return preferred;
+        }
+
+        @Override
+        public boolean isWished() {
+            return wished;
         }
 
         @Override

@@ -103,7 +103,8 @@ class CommandTableTest {
     void a_refused_command_says_why_and_what_to_use_instead() {
         assertThat(Commands.TABLE.refusal(Args.of("ReplicaOf", "h", "1")))
                 .matches("ERR REPLICAOF is not supported: .+\\. .+\\.");
-        assertThat(Commands.TABLE.refusal(Args.of("cluster", "meet", "h", "1"))).startsWith("ERR CLUSTER MEET is not");
+        assertThat(Commands.TABLE.refusal(Args.of("cluster", "setslot", "1", "stable")))
+                .startsWith("ERR CLUSTER SETSLOT is not");
         assertThat(Commands.TABLE.refusal(Args.of("get", "k"))).isNull();
         assertThat(Commands.TABLE.refusal(Args.of("nosuch"))).isNull();
     }

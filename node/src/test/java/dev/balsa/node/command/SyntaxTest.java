@@ -63,8 +63,9 @@ class SyntaxTest {
         }
         // The one argument of all that says since when it is deprecated.
         theirs.computeIfPresent("client|kill", (_, known) -> known.replace(", deprecated_since, 2.8.12", ""));
-        // 7.2 has shortened the name.
+        // 7.2 has other names.
         theirs.computeIfPresent("acl|cat", (_, known) -> known.replace("categoryname", "category"));
+        theirs.computeIfPresent("cluster|meet", (_, known) -> known.replace("cluster_bus_port", "cluster-bus-port"));
         // 7.2 has given the choice another name than its first one's.
         for (String flush : List.of("function|flush", "script|flush")) {
             theirs.computeIfPresent(

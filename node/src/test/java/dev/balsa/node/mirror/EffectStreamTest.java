@@ -9,6 +9,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Where a copy's place is, who can go on, and who is cut. */
@@ -78,11 +80,42 @@ class EffectStreamTest {
         assertThat(stream.read(0, Unpooled.buffer(), 4)).isZero();
     }
 
+    @Test
+    void another_goes_on_behind_the_entries_that_it_knows_as_long_as_all_of_it_is_here() {
+        stream.begin("a", 10);
+        stream.begin("b", 20);
+        write("a", "a11;", 10);
+        write("b", "b21;", 20);
+        write("a", "a12;", 11);
+        stream.hold("a");
+        write("a", "a15;", 12);
+        write("b", "b22;", 21);
+        stream.release();
+        stream.told("a", 15);
+        stream.told("b", 22);
+        assertThat(after(11, 21)).isEqualTo("a12;b22;a15;");
+        assertThat(follower.position()).isEqualTo(stream.end());
+        assertThat(after(12, 20)).isEqualTo("b21;b22;a15;");
+        assertThat(after(15, 22)).isEmpty();
+        assertThat(after(9, 22)).isNull();
+        stream.restart("test");
+        assertThat(after(15, 22)).isNull();
+    }
+
+    private @Nullable String after(long a, long b) {
+        byte[] changes = stream.after(Map.of("a", a, "b", b), follower);
+        return changes == null ? null : new String(changes, StandardCharsets.US_ASCII);
+    }
+
     private void write(String group, String text) {
+        write(group, text, 0);
+    }
+
+    private void write(String group, String text, long before) {
         RespWriter effects = new RespWriter(64);
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         effects.raw(bytes, 0, bytes.length);
-        stream.append(group, effects);
+        stream.append(group, effects, before);
     }
 
     private String read(long from, long to) {

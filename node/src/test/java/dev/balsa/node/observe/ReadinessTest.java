@@ -9,7 +9,6 @@ import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
-import dev.balsa.proxy.figure.LatencyBuckets;
 import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -33,10 +32,10 @@ class ReadinessTest {
         GroupStatus raft = new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(),
                 problem);
         GroupFigures data = new GroupFigures(List.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
-                new GroupFigures.Scripts(0, 0, 0, 0));
+                new GroupFigures.Scripts(0, 0, 0, 0), 0);
         GroupState group = new GroupState(map.groups().getFirst(), null, 0, raft, data,
                 new SavedState.View(0, true, -1, 0, 0, 0),
-                new GroupTimes(new LatencyBuckets(), new LatencyBuckets(), new LatencyBuckets()));
+                new GroupTimes());
         NodeState node = (NodeState) Proxy.newProxyInstance(NodeState.class.getClassLoader(),
                 new Class<?>[] {NodeState.class}, (_, method, _) -> switch (method.getName()) {
                     case "nodeId" -> "a";

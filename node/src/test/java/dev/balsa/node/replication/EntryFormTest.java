@@ -89,6 +89,32 @@ class EntryFormTest extends LoopSteps {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
     }
 
+    @Test
+    void no_write_has_a_number_as_long_as_a_member_would_stop_at_it() {
+        raft.formats = new MemberFormats(EntryHeader.READS_SLOTS, true);
+        lead(group);
+        Args open = Args.of("BALSA", "SENDER", "OPEN", "7", "2");
+        submit(open);
+        assertThat(answers.removeLast()).contains("ERR a member does not answer, or is of a version");
+        assertThat(raft.proposed).isEmpty();
+        leadAgain(NEW);
+        submit(open);
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
+    @Test
+    void no_key_is_lent_as_long_as_a_member_would_pass_over_it() {
+        raft.formats = new MemberFormats(EntryHeader.READS_SENDERS, true);
+        lead(group);
+        Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
+        submit(lend);
+        assertThat(answers.removeLast()).contains("NOLOAN a member does not answer, or is of a version");
+        assertThat(raft.proposed).isEmpty();
+        leadAgain(NEW);
+        submit(lend);
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
     private void leadAgain(MemberFormats formats) {
         raft.formats = formats;
         onLoop(() -> {

@@ -2,7 +2,9 @@ package dev.balsa.proto.cluster;
 
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -120,6 +122,28 @@ public final class ClusterMap {
                 .toList());
     }
 
+    /** The same where a group has these slots, and no other group has one of them. */
+    public ClusterMap withSlots(int group, BitSet slots) {
+        return new ClusterMap(epoch, nodes, groups.stream()
+                .map(each -> {
+                    BitSet left = each.slotSet();
+                    left.andNot(slots);
+                    return new Group(each.id(), ranges(each.id() == group ? slots : left), each.members());
+                })
+                .toList());
+    }
+
+    /** Slots as they stand in a map. */
+    public static List<SlotRange> ranges(BitSet slots) {
+        List<SlotRange> ranges = new ArrayList<>();
+        for (int first = slots.nextSetBit(0); first >= 0; ) {
+            int end = slots.nextClearBit(first);
+            ranges.add(new SlotRange(first, end - 1));
+            first = slots.nextSetBit(end);
+        }
+        return ranges;
+    }
+
     /** The same as the one that follows it. */
     public ClusterMap next() {
         return new ClusterMap(epoch + 1, nodes, groups);
@@ -201,6 +225,13 @@ public final class ClusterMap {
             check(id >= 0, "group " + id);
             slots = List.copyOf(slots);
             members = List.copyOf(members);
+        }
+
+        /** Its slots, to be changed by who asks. */
+        public BitSet slotSet() {
+            BitSet all = new BitSet(Slots.COUNT);
+            slots.forEach(range -> all.set(range.first(), range.last() + 1));
+            return all;
         }
     }
 }

@@ -10,27 +10,37 @@ package dev.balsa.proto.log;
  *               4 = commands have the effects that they have in Redis 7.2, also where the first version differed,
  *               8 = whether a script that runs for long may write: BALSA VERDICT id GO | KILL. Heard as soon as it is
  *                   committed, for the script stands before it.
+ *               16 = the group's slots have changed: bytes 28 to 31 count,
+ *               32 = senders have numbered commands of this entry: there are runs.
  *               Whoever does not know a flag must not go on with the log.
- *  2  2  count of request ids that follow the header (16 bytes each, the i-th is the i-th command's)
+ *  2  2  count of runs of numbered commands
  *  4  4  CRC32C of everything from byte 8 on
  *  8  8  leader time, milliseconds since 1970, never lower than that of the entry before
  * 16  8  seed of all chance in this entry
  * 24  4  count of commands, SELECT not counted
- * 28  4  (reserved, 0)
- * 32     request ids, then the commands as RESP arrays, as an appendonly file holds them.
+ * 28  4  version of the group's slots under which the commands were taken, 0 = they were not looked at
+ * 32     runs, 16 bytes each: the sender; the number of the run's first command * 65536 + how many commands it has.
+ *        They follow each other from the first command on. Sender 0, and what is behind the last run: no numbers.
+ *        Then the commands as RESP arrays, as an appendonly file holds them.
  *        Each entry begins in database 0; SELECT changes it.
  * </pre>
  */
 public final class EntryHeader {
     public static final int VERSION = 1;
     /** Which entries this program can read; counts up with each new version or flag. 1: neither of the next two. */
-    public static final int READS = 4;
+    public static final int READS = 7;
     /** From here on programs know {@link #PARTS}. */
     public static final int READS_PARTS = 2;
     /** From here on programs know {@link #AS_7_2}. */
     public static final int READS_AS_7_2 = 3;
     /** From here on programs know BALSA FOLLOW and BALSA APPLY, which need no flag. */
     public static final int READS_FOLLOW = 4;
+    /** From here on programs know {@link #SLOTS} and BALSA SLOTS. */
+    public static final int READS_SLOTS = 5;
+    /** From here on programs know {@link #SENDERS} and BALSA SENDER. */
+    public static final int READS_SENDERS = 6;
+    /** From here on programs know BALSA LEND and BALSA SETTLE, which need no flag. */
+    public static final int READS_LOANS = 7;
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands wait. */
@@ -41,15 +51,20 @@ public final class EntryHeader {
     static final int VERDICT = 8;
     /** The flag of entries whose commands have the effects of Redis 7.2 throughout. */
     static final int AS_7_2 = 4;
+    /** The flag of entries that say under which slots their commands were taken. */
+    static final int SLOTS = 16;
+    /** The flag of entries with commands that their senders have numbered. */
+    static final int SENDERS = 32;
     /** All flags that this program knows. */
-    static final int KNOWN = WAITS | PARTS | VERDICT | AS_7_2;
-    public static final int REQUEST_IDS_AT = 2;
-    public static final int REQUEST_ID_BYTES = 16;
+    static final int KNOWN = WAITS | PARTS | VERDICT | AS_7_2 | SLOTS | SENDERS;
+    public static final int RUNS_AT = 2;
+    public static final int RUN_BYTES = 16;
     public static final int CHECKSUM_AT = 4;
     public static final int CHECKED_FROM = 8;
     public static final int TIME_AT = 8;
     public static final int SEED_AT = 16;
     public static final int COUNT_AT = 24;
+    public static final int SLOTS_AT = 28;
 
     /** The command that changes the database between two commands of an entry. */
     static final byte[] SELECT = {'S', 'E', 'L', 'E', 'C', 'T'};

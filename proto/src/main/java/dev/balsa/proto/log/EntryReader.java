@@ -19,6 +19,12 @@ public final class EntryReader {
     private int at;
     private int left;
     private int database;
+    /** Whether there are runs; where the next one stands, and what is left of the one that was begun. */
+    private boolean numbered;
+    private int runAt;
+    private int runLeft;
+    private long sender;
+    private long number;
 
     /**
      * Begins to read the entry that fills {@code entry} from its position to its limit. The buffer is not changed; the
@@ -51,6 +57,10 @@ public final class EntryReader {
         at = end;
         left = 0;
         database = 0;
+        runAt = start + EntryHeader.BYTES;
+        runLeft = 0;
+        sender = 0;
+        number = 0;
         if (size < EntryHeader.BYTES) {
             throw new EntryFormatException(size + " bytes are less than a header", size);
         }
@@ -68,9 +78,15 @@ public final class EntryReader {
         if ((array[start + EntryHeader.FLAGS_AT] & ~EntryHeader.KNOWN) != 0) {
             throw new EntryFormatException("unknown flags", EntryHeader.FLAGS_AT);
         }
-        int commandsAt = EntryHeader.BYTES + requestIds() * EntryHeader.REQUEST_ID_BYTES;
-        if (commandsAt > size) {
-            throw new EntryFormatException(requestIds() + " request ids do not fit", EntryHeader.REQUEST_IDS_AT);
+        // The checksum does not cover the flags.
+        boolean moved = (array[start + EntryHeader.FLAGS_AT] & EntryHeader.SLOTS) != 0;
+        if (moved != (slotsVersion() != 0)) {
+            throw new EntryFormatException("slots of version " + slotsVersion(), EntryHeader.SLOTS_AT);
+        }
+        numbered = (array[start + EntryHeader.FLAGS_AT] & EntryHeader.SENDERS) != 0;
+        int commandsAt = EntryHeader.BYTES + runs() * EntryHeader.RUN_BYTES;
+        if (numbered != (runs() != 0) || commandsAt > size) {
+            throw new EntryFormatException(runs() + " runs of numbers", EntryHeader.RUNS_AT);
         }
         left = count();
         if (left < 0) {
@@ -109,6 +125,12 @@ public final class EntryReader {
                 && (entry.get(entry.position() + EntryHeader.FLAGS_AT) & EntryHeader.VERDICT) != 0;
     }
 
+    /** Whether, by an entry that nobody has begun to read, slots of the group had moved before. */
+    public static boolean hasMovedSlots(ByteBuffer entry) {
+        return entry.remaining() >= EntryHeader.BYTES
+                && (entry.get(entry.position() + EntryHeader.FLAGS_AT) & EntryHeader.SLOTS) != 0;
+    }
+
     /** Seed of all chance in this entry. */
     public long seed() {
         return (long) EntryWriter.LONG.get(array, start + EntryHeader.SEED_AT);
@@ -119,19 +141,13 @@ public final class EntryReader {
         return (int) EntryWriter.INT.get(array, start + EntryHeader.COUNT_AT);
     }
 
-    /** Number of request ids. */
-    public int requestIds() {
-        return (short) EntryWriter.SHORT.get(array, start + EntryHeader.REQUEST_IDS_AT) & 0xffff;
+    /** The version of the group's slots under which the commands were taken; 0: they were not looked at. */
+    public int slotsVersion() {
+        return (int) EntryWriter.INT.get(array, start + EntryHeader.SLOTS_AT);
     }
 
-    /** First half of request id {@code i}. */
-    public long requestIdHigh(int i) {
-        return (long) EntryWriter.LONG.get(array, requestIdAt(i));
-    }
-
-    /** Second half of request id {@code i}. */
-    public long requestIdLow(int i) {
-        return (long) EntryWriter.LONG.get(array, requestIdAt(i) + Long.BYTES);
+    private int runs() {
+        return (short) EntryWriter.SHORT.get(array, start + EntryHeader.RUNS_AT) & 0xffff;
     }
 
     /**
@@ -153,7 +169,36 @@ public final class EntryReader {
             decode(args);
         }
         left--;
+        if (numbered) {
+            nextNumber();
+        }
         return true;
+    }
+
+    private void nextNumber() {
+        number++;
+        if (runLeft == 0) {
+            boolean more = runAt < start + EntryHeader.BYTES + runs() * EntryHeader.RUN_BYTES;
+            long run = more ? (long) EntryWriter.LONG.get(array, runAt + Long.BYTES) : Integer.MAX_VALUE;
+            sender = more ? (long) EntryWriter.LONG.get(array, runAt) : 0;
+            number = run >>> EntryWriter.RUN_BITS;
+            runLeft = (int) run & (more ? EntryWriter.RUN_MAX : Integer.MAX_VALUE);
+            if (runLeft == 0) {
+                throw new EntryFormatException("a run of no commands", runAt - start);
+            }
+            runAt += EntryHeader.RUN_BYTES;
+        }
+        runLeft--;
+    }
+
+    /** Who has given a number to the command which {@link #next} gave last; 0: nobody. */
+    public long sender() {
+        return sender;
+    }
+
+    /** That number. */
+    public long number() {
+        return number;
     }
 
     /** The database that the command which {@link #next} gave last runs in. */
@@ -180,12 +225,5 @@ public final class EntryReader {
             number = number * 10 + digit;
         }
         return number;
-    }
-
-    private int requestIdAt(int i) {
-        if (i < 0 || i >= requestIds()) {
-            throw new IndexOutOfBoundsException(i);
-        }
-        return start + EntryHeader.BYTES + i * EntryHeader.REQUEST_ID_BYTES;
     }
 }

@@ -17,8 +17,12 @@ public final class EntryWriter {
     /** A buffer larger than this is not kept for the next entry. */
     private static final int KEPT_BYTES = 1 << 20;
     private static final int FIRST_BYTES = 4096;
-    private static final int REQUEST_IDS_MAX = 0xffff;
+    private static final int RUNS_MAX = 0xffff;
     private static final int BYTES_MAX = Integer.MAX_VALUE - 64;
+
+    /** Of the second half of a run's id, so many bits say how long it is. */
+    static final int RUN_BITS = 16;
+    static final int RUN_MAX = (1 << RUN_BITS) - 1;
 
     static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -29,9 +33,12 @@ public final class EntryWriter {
     private int length;
     private int count;
     private int database;
-    private long[] requestIds = new long[0];
-    private int requestIdCount;
+    private long[] runs = new long[0];
+    private int runCount;
     private int flags;
+    private int slotsVersion;
+    /** Commands that the runs of numbers reach to. */
+    private int numbered;
 
     /** Begins a new entry. What {@link #finish} returned stays untouched. */
     public void reset() {
@@ -41,8 +48,10 @@ public final class EntryWriter {
         length = 0;
         count = 0;
         database = 0;
-        requestIdCount = 0;
+        runCount = 0;
         flags = 0;
+        slotsVersion = 0;
+        numbered = 0;
     }
 
     /**
@@ -82,20 +91,40 @@ public final class EntryWriter {
     }
 
     /**
-     * Gives the entry a request id; the first belongs to the first command, and so on.
+     * Says that the last command is one that its sender has given a number.
      *
-     * @throws IllegalStateException beyond 65535 of them
+     * @param sender not 0
+     * @param number of 47 bits
      */
-    public void requestId(long high, long low) {
-        if (requestIdCount == REQUEST_IDS_MAX) {
-            throw new IllegalStateException("more than " + REQUEST_IDS_MAX + " request ids in an entry");
+    public void numbered(long sender, long number) {
+        flags |= EntryHeader.SENDERS;
+        if (numbered < count - 1) {
+            run(0, 0, count - 1 - numbered);
         }
-        if (requestIds.length < 2 * requestIdCount + 2) {
-            requestIds = Arrays.copyOf(requestIds, Math.max(16, requestIds.length * 2));
+        int last = 2 * runCount - 1;
+        boolean follows = last > 0 && runs[last - 1] == sender
+                && (runs[last] >> RUN_BITS) + (runs[last] & RUN_MAX) == number
+                && (runs[last] & RUN_MAX) < RUN_MAX;
+        if (follows) {
+            runs[last]++;
+        } else {
+            run(sender, number, 1);
         }
-        requestIds[2 * requestIdCount] = high;
-        requestIds[2 * requestIdCount + 1] = low;
-        requestIdCount++;
+        numbered = count;
+    }
+
+    private void run(long sender, long first, int length) {
+        for (int left = length; left > 0; left -= RUN_MAX) {
+            if (runCount == RUNS_MAX) {
+                throw new IllegalStateException("more than " + RUNS_MAX + " runs of numbers in an entry");
+            }
+            if (runs.length < 2 * runCount + 2) {
+                runs = Arrays.copyOf(runs, Math.max(16, runs.length * 2));
+            }
+            runs[2 * runCount] = sender;
+            runs[2 * runCount + 1] = first << RUN_BITS | Math.min(left, RUN_MAX);
+            runCount++;
+        }
     }
 
     /** Says of the entry that blocking commands in it wait. */
@@ -118,9 +147,15 @@ public final class EntryWriter {
         flags |= EntryHeader.AS_7_2;
     }
 
+    /** Says under which version of the group's slots the commands were taken; 0: nothing has ever moved. */
+    public void slotsVersion(int version) {
+        slotsVersion = version;
+        flags = version == 0 ? flags & ~EntryHeader.SLOTS : flags | EntryHeader.SLOTS;
+    }
+
     /** How many bytes the entry has by now, the header included. */
     public int bytes() {
-        return EntryHeader.BYTES + requestIdCount * EntryHeader.REQUEST_ID_BYTES + length;
+        return EntryHeader.BYTES + runCount * EntryHeader.RUN_BYTES + length;
     }
 
     /** How many commands the entry has by now, inserted SELECTs not counted. */
@@ -138,13 +173,14 @@ public final class EntryWriter {
         byte[] entry = new byte[bytes()];
         entry[0] = EntryHeader.VERSION;
         entry[EntryHeader.FLAGS_AT] = (byte) flags;
-        SHORT.set(entry, EntryHeader.REQUEST_IDS_AT, (short) requestIdCount);
+        SHORT.set(entry, EntryHeader.RUNS_AT, (short) runCount);
         LONG.set(entry, EntryHeader.TIME_AT, leaderMillis);
         LONG.set(entry, EntryHeader.SEED_AT, seed);
         INT.set(entry, EntryHeader.COUNT_AT, count);
+        INT.set(entry, EntryHeader.SLOTS_AT, slotsVersion);
         int at = EntryHeader.BYTES;
-        for (int i = 0; i < 2 * requestIdCount; i++) {
-            LONG.set(entry, at, requestIds[i]);
+        for (int i = 0; i < 2 * runCount; i++) {
+            LONG.set(entry, at, runs[i]);
             at += Long.BYTES;
         }
         System.arraycopy(commands, 0, entry, at, length);

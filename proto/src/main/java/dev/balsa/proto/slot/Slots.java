@@ -1,6 +1,7 @@
 package dev.balsa.proto.slot;
 
 import dev.balsa.proto.resp.Args;
+import java.util.BitSet;
 
 /**
  * The hash slot of a key, as Redis Cluster computes it: CRC16 (XMODEM) of the key, or of its hash tag, modulo 16384.
@@ -41,6 +42,38 @@ public final class Slots {
             }
         }
         return crc16(key, offset, end) & (COUNT - 1);
+    }
+
+    /** Slots as people write them: {@code 0-100,200}; empty for none. */
+    public static String text(BitSet slots) {
+        StringBuilder text = new StringBuilder();
+        for (int first = slots.nextSetBit(0); first >= 0; ) {
+            int end = slots.nextClearBit(first);
+            text.append(text.isEmpty() ? "" : ",").append(first);
+            if (end > first + 1) {
+                text.append('-').append(end - 1);
+            }
+            first = slots.nextSetBit(end);
+        }
+        return text.toString();
+    }
+
+    /** @throws IllegalArgumentException if the text is none of {@link #text(BitSet)} */
+    public static BitSet parse(String text) {
+        BitSet slots = new BitSet(COUNT);
+        for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            if (!range.matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
+                throw new IllegalArgumentException("'" + range + "' is no slot, and no range like 0-100");
+            }
+            String[] ends = range.split("-", -1);
+            int first = Integer.parseInt(ends[0]);
+            int last = Integer.parseInt(ends[ends.length - 1]);
+            if (first > last || last >= COUNT) {
+                throw new IllegalArgumentException("'" + range + "' is no range of slots between 0 and " + (COUNT - 1));
+            }
+            slots.set(first, last + 1);
+        }
+        return slots;
     }
 
     private static int crc16(byte[] bytes, int from, int to) {

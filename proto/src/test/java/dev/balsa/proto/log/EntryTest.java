@@ -25,8 +25,6 @@ final class EntryTest {
         writer.append(Args.of("SET", "b", "2"), 12);
         writer.append(Args.of("DEL", "b"), 12);
         writer.append(Args.of("DEL", "a"), 0);
-        writer.requestId(1, -2);
-        writer.requestId(Long.MAX_VALUE, Long.MIN_VALUE);
         ByteBuffer entry = writer.finish(1_700_000_000_123L, -5);
 
         assertThat(entry.remaining()).isEqualTo(writer.bytes());
@@ -34,9 +32,6 @@ final class EntryTest {
         assertThat(reader.leaderMillis()).isEqualTo(1_700_000_000_123L);
         assertThat(reader.seed()).isEqualTo(-5);
         assertThat(reader.count()).isEqualTo(4).isEqualTo(writer.count());
-        assertThat(reader.requestIds()).isEqualTo(2);
-        assertThat(reader.requestIdHigh(1)).isEqualTo(Long.MAX_VALUE);
-        assertThat(reader.requestIdLow(0)).isEqualTo(-2);
         next("SET a 1", 0);
         next("SET b 2", 12);
         next("DEL b", 12);
@@ -113,8 +108,54 @@ final class EntryTest {
         byte[] entry = writer.finish(1, 2).array();
         assertThat(reader.wrap(ByteBuffer.wrap(entry)).hasParts()).isTrue();
         next("P 1 ab", 0);
-        entry[EntryHeader.FLAGS_AT] = 16;
+        entry[EntryHeader.FLAGS_AT] = 64;
         refused(entry);
+    }
+
+    @Test
+    void an_entry_says_under_which_slots_its_commands_were_taken() {
+        writer.reset();
+        writer.slotsVersion(7);
+        ByteBuffer entry = writer.finish(1, 2);
+        assertThat(EntryReader.hasMovedSlots(entry)).isTrue();
+        assertThat(reader.wrap(entry).slotsVersion()).isEqualTo(7);
+        writer.reset();
+        assertThat(reader.wrap(writer.finish(1, 2)).slotsVersion()).isZero();
+    }
+
+    @Test
+    void commands_keep_the_numbers_that_their_senders_gave_them() {
+        long[][] numbers = {{0, 0}, {0, 0}, {7, 5}, {7, 6}, {7, 8}, {-3, 9}, {-3, 10}, {0, 0}, {7, 9}, {0, 0}, {0, 0}};
+        writer.reset();
+        for (long[] one : numbers) {
+            writer.append(Args.of("INCR", "k"), 0);
+            if (one[0] != 0) {
+                writer.numbered(one[0], one[1]);
+            }
+        }
+        reader.wrap(writer.finish(1, 2));
+        for (long[] one : numbers) {
+            assertThat(reader.next(args)).isTrue();
+            assertThat(reader.sender()).isEqualTo(one[0]);
+            assertThat(one[0] == 0 ? 0 : reader.number()).isEqualTo(one[1]);
+        }
+        assertThat(reader.next(args)).isFalse();
+    }
+
+    @Test
+    void a_run_may_be_longer_than_its_count_can_say() {
+        writer.reset();
+        for (int i = 0; i < 140_000; i++) {
+            writer.append(Args.of("PING"), 0);
+            if (i >= 70_000) {
+                writer.numbered(7, i);
+            }
+        }
+        reader.wrap(writer.finish(1, 2));
+        for (int i = 0; reader.next(args); i++) {
+            assertThat(reader.sender()).isEqualTo(i < 70_000 ? 0 : 7);
+            assertThat(i < 70_000 ? i : reader.number()).isEqualTo(i);
+        }
     }
 
     @Test
@@ -138,7 +179,7 @@ final class EntryTest {
         writer.reset();
         writer.append(Args.of("SET", "key", "value"), 0);
         writer.append(Args.of("INCR", "n"), 1);
-        writer.requestId(7, 8);
+        writer.numbered(7, 8);
         return writer.finish(1, 2).array();
     }
 

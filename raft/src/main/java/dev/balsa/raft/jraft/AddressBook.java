@@ -104,6 +104,10 @@ final class AddressBook implements Whereabouts {
      * Writes it down: after a restart, and a new configuration, the others may be at no other address that is known.
      */
     void keep(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            // Of a group that has ended.
+            return;
+        }
         try {
             SafeFile.write(directory.resolve(FILE_NAME), MAGIC, String.join("\n", lines()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

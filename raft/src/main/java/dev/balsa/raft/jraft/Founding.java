@@ -70,8 +70,14 @@ final class Founding {
      */
     @Nullable Map<String, String> round() {
         if (!config.initialPeers().contains(config.self())) {
-            // It founds nothing, but tells the members that it waits: they may miss it.
-            config.initialPeers().forEach(this::ask);
+            // It founds nothing, but tells the members that it waits: they may miss it. If it was one of the founders
+            // and ended right then, they know it.
+            for (String peer : config.initialPeers()) {
+                GetPeersResponse answer = ask(peer);
+                if (answer != null && verdict(answer) == Verdict.FOUNDER) {
+                    return founders(answer);
+                }
+            }
             return null;
         }
         var ids = new TreeMap<String, String>();

@@ -10,8 +10,11 @@ import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.RaftHost;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.StateMachine;
+import dev.balsa.raft.jraft.ring.LogThread;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
+import dev.balsa.raft.segment.Journal;
 import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +43,11 @@ public final class JRaftHost implements RaftHost {
     private static final int SENDER_THREADS = 1;
     private static final int SENDER_TASKS_MAX = 1 << 15;
     private static final int IDLE_SECONDS = 10;
+    private static final int JOURNAL_BYTES_MAX = 16 << 20;
 
     static {
         JRaftOptions.setProperties();
+        RpcThreads.useVirtualOnes();
     }
 
     /** Where the replicas of other processes reach this one. Immutable. */
@@ -59,8 +64,11 @@ public final class JRaftHost implements RaftHost {
     private final StallWatch watch;
     private final AddressBook book = new AddressBook();
     private final Introductions introductions;
+    private final String name;
     private long ticks;
     private volatile Map<String, String> ids = Map.of();
+    private volatile @Nullable Journal journal;
+    private volatile @Nullable LogThread logThread;
     private boolean closed;
 
     /**
@@ -84,7 +92,7 @@ public final class JRaftHost implements RaftHost {
      * @throws RaftStartException if the address cannot be bound
      */
     public JRaftHost(Listen listen, RpcConfig config, @Nullable EventLoopGroup readLoops) {
-        String name = "raft-" + listen.port();
+        name = "raft-" + listen.port();
         workers = pool(name + "-workers-", 2);
         senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDER_THREADS, name + "-send", SENDER_TASKS_MAX, true);
@@ -109,6 +117,31 @@ public final class JRaftHost implements RaftHost {
                 new NamedThreadFactory(name, true));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /**
+     * Comes before groups start whose directories lie in {@code directory}: their logs are written by one thread, and
+     * synced at once.
+     *
+     * @throws RaftStartException if what stands in their journal cannot be read
+     */
+    public void shareLog(Path directory) {
+        try {
+            Journal opened = Journal.open(directory, JOURNAL_BYTES_MAX);
+            journal = opened;
+            logThread = new LogThread(name + "-log", opened, workers);
+        } catch (IOException e) {
+            throw new RaftStartException(
+                    "the journal of the logs in " + directory + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    @Nullable Journal journal() {
+        return journal;
+    }
+
+    @Nullable LogThread logThread() {
+        return logThread;
     }
 
     /**
@@ -230,6 +263,10 @@ public final class JRaftHost implements RaftHost {
         for (JRaftGroup group : open) {
             group.close();
             NodeManager.getInstance().removeAddress(endpoint(group.self()));
+        }
+        LogThread logs = logThread;
+        if (logs != null) {
+            logs.close();
         }
         port.close();
         watch.close();

@@ -157,7 +157,7 @@ final class Replica {
     private void open(ReplicaIdentity member) {
         var initial = new Configuration();
         member.founders().keySet().forEach(peer -> initial.addPeer(new PeerId(JRaftHost.endpoint(peer), 0)));
-        var files = new Storages(config, this::unreadable);
+        var files = new Storages(config, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(host.port().nodeOptions(), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
@@ -171,7 +171,7 @@ final class Replica {
             opening = true;
             ready = opened.init(options);
             if (ready) {
-                rings = NodeRings.guard(opened, group.machine(), cause -> lost(opened, cause));
+                rings = NodeRings.guard(opened, group.machine(), host.logThread(), cause -> lost(opened, cause));
             }
         } catch (RuntimeException e) {
             thrown = e;
@@ -440,6 +440,10 @@ final class Replica {
      * way, or a lock that JRaft needs for it is never given back.
      */
     private boolean end(Node opened, int millisMax) {
+        NodeRings open = rings;
+        if (open != null) {
+            open.close();
+        }
         var down = new CompletableFuture<Void>();
         Thread.ofPlatform().daemon().name("raft-" + group.name() + "-end").start(() -> {
             try {

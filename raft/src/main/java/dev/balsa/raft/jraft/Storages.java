@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.segment.SegmentLogStorage;
+import dev.balsa.raft.segment.Journal;
 import dev.balsa.raft.segment.SegmentLogConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,13 +39,18 @@ final class Storages implements JRaftServiceFactory {
     private static final int SEGMENT_BYTES = 32 << 20;
 
     private final RaftConfig config;
+    private final @Nullable Journal journal;
     private final Consumer<Exception> unreadable;
     private volatile @Nullable LogStorage log;
     private volatile @Nullable VoteStorage votes;
 
-    /** @param unreadable hears of an entry that the log has and cannot read, at once and on any thread */
-    Storages(RaftConfig config, Consumer<Exception> unreadable) {
+    /**
+     * @param journal of all groups of the process; null = there is none
+     * @param unreadable hears of an entry that the log has and cannot read, at once and on any thread
+     */
+    Storages(RaftConfig config, @Nullable Journal journal, Consumer<Exception> unreadable) {
         this.config = config;
+        this.journal = journal;
         this.unreadable = unreadable;
     }
 
@@ -129,7 +135,7 @@ final class Storages implements JRaftServiceFactory {
         LogStorage storage =
                 switch (config.log().store()) {
                     case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
-                    case "segments" -> new SegmentLogStorage(Path.of(uri), segments(), config.log().sync(),
+                    case "segments" -> new SegmentLogStorage(Path.of(uri), segments(), config.log().sync(), journal,
                             config.times()::synced, unreadable);
                     default ->
                         throw new RaftStartException(

@@ -36,6 +36,24 @@ final class BatchWriter {
         return buffer;
     }
 
+    /** How many bytes the records of a batch take; throws if its indexes do not follow each other. */
+    static long measure(EntryBatch batch) {
+        long bytes = 0;
+        long first = batch.index(0);
+        for (int i = 0, count = batch.count(); i < count; i++) {
+            int length = batch.payload(i).remaining();
+            if (batch.index(i) != first + i || length > RecordFormat.LENGTH_MAX) {
+                throw new IllegalArgumentException(
+                        "entry " + batch.index(i) + " of " + length + " bytes at " + i + " of a batch from " + first);
+            }
+            bytes += RecordFormat.bytes(length);
+        }
+        if (bytes > Integer.MAX_VALUE - SegmentHeader.DATA_START - Long.BYTES) {
+            throw new IllegalArgumentException("a batch of " + bytes + " bytes");
+        }
+        return bytes;
+    }
+
     /**
      * Writes all entries behind the segment's end and stages them. Returns where they end. After an exception {@link
      * #writtenEnd} says how far bytes may have come.

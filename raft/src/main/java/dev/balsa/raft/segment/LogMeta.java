@@ -15,14 +15,24 @@ import java.util.zip.CRC32C;
  * @param pending a cut that was decided and perhaps not finished; it is finished when the log is opened
  * @param pendingIndex with SUFFIX: the last index that stays; with ALL: not used
  * @param syncedIndex everything up to it was on the disk when this was written
+ * @param journalled the log's end may stand in a {@link Journal} alone. That is version 2 of the file: programs that
+ *     know no journals refuse it
  */
-record LogMeta(long logId, long epoch, long firstIndex, Pending pending, long pendingIndex, long syncedIndex) {
+record LogMeta(
+        long logId,
+        long epoch,
+        long firstIndex,
+        Pending pending,
+        long pendingIndex,
+        long syncedIndex,
+        boolean journalled) {
     static final String FILE = "meta";
 
     private static final String ASIDE = "meta.tmp";
     private static final int BYTES = 64;
     private static final long MAGIC = 0x4154454d534c4142L; // "BALSMETA" as bytes on disk
     private static final int VERSION = 1;
+    private static final int VERSION_JOURNALLED = 2;
 
     /** The codes on disk are the ordinals: never reorder. */
     enum Pending {
@@ -34,27 +44,31 @@ record LogMeta(long logId, long epoch, long firstIndex, Pending pending, long pe
     }
 
     static LogMeta founded(long logId) {
-        return new LogMeta(logId, 0, 1, Pending.NONE, 0, 0);
+        return new LogMeta(logId, 0, 1, Pending.NONE, 0, 0, false);
     }
 
     LogMeta withFirstIndex(long index, long synced) {
-        return new LogMeta(logId, epoch + 1, index, pending, pendingIndex, synced);
+        return new LogMeta(logId, epoch + 1, index, pending, pendingIndex, synced, journalled);
     }
 
     /** The log is to end with {@code lastIndexKept}. */
     LogMeta cuttingSuffix(long lastIndexKept, long synced) {
-        return new LogMeta(
-                logId, epoch + 1, firstIndex, Pending.SUFFIX, lastIndexKept, Math.min(synced, lastIndexKept));
+        long kept = Math.min(synced, lastIndexKept);
+        return new LogMeta(logId, epoch + 1, firstIndex, Pending.SUFFIX, lastIndexKept, kept, journalled);
     }
 
     /** The log is to be empty, its next entry {@code nextIndex}. */
     LogMeta cuttingAll(long nextIndex) {
-        return new LogMeta(logId, epoch + 1, nextIndex, Pending.ALL, 0, nextIndex - 1);
+        return new LogMeta(logId, epoch + 1, nextIndex, Pending.ALL, 0, nextIndex - 1, journalled);
     }
 
     /** The pending cut is done and on the disk. */
     LogMeta cut() {
-        return new LogMeta(logId, epoch + 1, firstIndex, Pending.NONE, 0, syncedIndex);
+        return new LogMeta(logId, epoch + 1, firstIndex, Pending.NONE, 0, syncedIndex, journalled);
+    }
+
+    LogMeta withJournal(boolean on, long synced) {
+        return new LogMeta(logId, epoch + 1, firstIndex, pending, pendingIndex, synced, on);
     }
 
     /** Writes the new state aside and makes it the log's. */
@@ -66,7 +80,8 @@ record LogMeta(long logId, long epoch, long firstIndex, Pending pending, long pe
     /** Puts the new state on the disk without touching the old one: a failure changes nothing. */
     void writeAside(LogFiles files) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        buffer.putLong(0, MAGIC).putInt(8, VERSION).putLong(16, logId).putLong(24, epoch).putLong(32, firstIndex);
+        buffer.putLong(0, MAGIC).putInt(8, journalled ? VERSION_JOURNALLED : VERSION);
+        buffer.putLong(16, logId).putLong(24, epoch).putLong(32, firstIndex);
         buffer.putInt(40, pending.ordinal()).putLong(48, pendingIndex).putLong(56, syncedIndex);
         buffer.putInt(12, checksum(buffer));
         buffer.clear();
@@ -102,8 +117,9 @@ record LogMeta(long logId, long epoch, long firstIndex, Pending pending, long pe
                 || pending >= Pending.values().length) {
             throw new LogDamagedException(path, 0, -1, "the log's metadata expected, magic or checksum is wrong");
         }
-        if (buffer.getInt(8) != VERSION) {
-            throw new IOException(path + " has format " + buffer.getInt(8) + ", this program reads " + VERSION);
+        int version = buffer.getInt(8);
+        if (version != VERSION && version != VERSION_JOURNALLED) {
+            throw new IOException(path + " has format " + version + ", this program reads up to " + VERSION_JOURNALLED);
         }
         return new LogMeta(
                 buffer.getLong(16),
@@ -111,7 +127,8 @@ record LogMeta(long logId, long epoch, long firstIndex, Pending pending, long pe
                 buffer.getLong(32),
                 Pending.values()[pending],
                 buffer.getLong(48),
-                buffer.getLong(56));
+                buffer.getLong(56),
+                version == VERSION_JOURNALLED);
     }
 
     private static int checksum(ByteBuffer buffer) {

@@ -118,6 +118,35 @@ public final class SegmentLog implements Closeable {
         return nextIndex;
     }
 
+    /** Random, the same as long as the log lives. */
+    long id() {
+        return meta.logId();
+    }
+
+    /** Grows with each cut: an index stands for one entry as long as it stays. */
+    long epoch() {
+        return meta.epoch();
+    }
+
+    /** Whether a crash may have left the end of this log in a {@link Journal} alone. */
+    public boolean isJournalled() {
+        return meta.journalled();
+    }
+
+    /** Comes before its entries count as written because they stand in a journal. Ends when the log is closed. */
+    void beginJournal() throws IOException {
+        changing.lock();
+        try {
+            requireUsable();
+            if (!meta.journalled()) {
+                syncAllSegments();
+                change(meta.withJournal(true, syncedIndex), () -> {});
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
     public boolean isEmpty() {
         return nextIndex == firstIndex;
     }
@@ -152,7 +181,7 @@ public final class SegmentLog implements Closeable {
             if (count == 0) {
                 return;
             }
-            long bytes = measure(batch);
+            long bytes = BatchWriter.measure(batch);
             if (batch.index(0) != nextIndex) {
                 beginAt(batch.index(0));
             }
@@ -178,23 +207,6 @@ public final class SegmentLog implements Closeable {
     /** @param listener hears how many nanoseconds each sync took, on the thread that asked for it */
     public void onSync(LongConsumer listener) {
         onSync = listener;
-    }
-
-    private static long measure(EntryBatch batch) {
-        long bytes = 0;
-        long first = batch.index(0);
-        for (int i = 0, count = batch.count(); i < count; i++) {
-            int length = batch.payload(i).remaining();
-            if (batch.index(i) != first + i || length > RecordFormat.LENGTH_MAX) {
-                throw new IllegalArgumentException(
-                        "entry " + batch.index(i) + " of " + length + " bytes at " + i + " of a batch from " + first);
-            }
-            bytes += RecordFormat.bytes(length);
-        }
-        if (bytes > Integer.MAX_VALUE - SegmentHeader.DATA_START - Long.BYTES) {
-            throw new IllegalArgumentException("a batch of " + bytes + " bytes");
-        }
-        return bytes;
     }
 
     private void beginAt(long index) throws IOException {
@@ -296,8 +308,8 @@ public final class SegmentLog implements Closeable {
     }
 
     /**
-     * Brings everything that was appended to the disk; with {@code sync} there is nothing to do. Appends run on
-     * meanwhile.
+     * Brings everything that was appended to the disk; with {@code sync}, and after a close without an exception, there
+     * is nothing to do. Appends run on meanwhile.
      */
     public void sync() throws IOException {
         Segment active;
@@ -305,12 +317,12 @@ public final class SegmentLog implements Closeable {
         long epoch;
         changing.lock();
         try {
-            requireUsable();
             last = nextIndex - 1;
             epoch = meta.epoch();
             if (segments.length == 0 || syncedIndex >= last) {
                 return;
             }
+            requireUsable();
             active = segments[segments.length - 1];
             content.readLock().lock();
         } finally {
@@ -558,6 +570,9 @@ public final class SegmentLog implements Closeable {
             try {
                 if (broken == null) {
                     syncAllSegments();
+                    if (meta.journalled()) {
+                        meta.withJournal(false, syncedIndex).write(files);
+                    }
                 }
             } catch (IOException e) {
                 failure = e;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the log of a stopped node from its first live entry to its end and changes nothing. Owned by one thread.
  *
- * <p>Every record is verified. What opening the log would cut off (a torn tail, a cut in progress) is left out.
+ * <p>Every record is verified. What opening the log would cut off (a torn tail, a cut in progress) is left
+ * out, what it would take from the journal is there.
  */
 public final class SegmentLogReader implements Closeable {
     private static final int WINDOW_BYTES = 256 << 10;
@@ -16,13 +17,15 @@ public final class SegmentLogReader implements Closeable {
     private final LogFiles files;
     private final LogDirectory directory;
     private final RecordWindow window = new RecordWindow(WINDOW_BYTES);
+    private final JournalTail journal;
     private int segment = -1;
     private @Nullable LogFile file;
     private @Nullable SegmentWalk walk;
 
-    private SegmentLogReader(LogFiles files, LogDirectory directory) {
+    private SegmentLogReader(LogFiles files, LogDirectory directory, JournalTail journal) {
         this.files = files;
         this.directory = directory;
+        this.journal = journal;
     }
 
     /**
@@ -32,19 +35,21 @@ public final class SegmentLogReader implements Closeable {
     public static SegmentLogReader open(Path directory) throws IOException {
         LogFiles files = DiskFiles.lockShared(directory);
         try {
-            return open(files);
+            return open(files, () -> open(JournalFiles.besideLog(directory)));
         } catch (IOException | RuntimeException e) {
             files.close();
             throw e;
         }
     }
 
-    static SegmentLogReader open(LogFiles files) throws IOException {
+    /** @param journal opens that of this log */
+    static SegmentLogReader open(LogFiles files, JournalTail.Opener journal) throws IOException {
         LogDirectory directory = LogDirectory.read(files);
-        if (directory.meta() == null) {
+        @Nullable LogMeta meta = directory.meta();
+        if (meta == null) {
             throw new IOException(files.path("") + " holds no log");
         }
-        return new SegmentLogReader(files, directory);
+        return new SegmentLogReader(files, directory, new JournalTail(meta, journal));
     }
 
     /** Of the first live entry; that entry is not there if the log is empty. */
@@ -63,11 +68,12 @@ public final class SegmentLogReader implements Closeable {
             @Nullable SegmentWalk current = walk;
             if (current == null) {
                 if (!openNext()) {
-                    return null;
+                    return journal.next();
                 }
             } else if (!current.advance()) {
                 closeSegment();
             } else if (current.index() >= firstIndex()) {
+                journal.follows(current.index());
                 return current.record();
             }
         }
@@ -101,6 +107,7 @@ public final class SegmentLogReader implements Closeable {
     public void close() throws IOException {
         segment = directory.segments().size();
         closeSegment();
+        journal.close();
         files.close();
     }
 }

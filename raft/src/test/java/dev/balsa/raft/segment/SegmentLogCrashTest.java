@@ -23,6 +23,10 @@ final class SegmentLogCrashTest {
             .withWriteBufferBytes(2 << 10)
             .withSpareSegmentsMax(1);
 
+    static final JournalTail.Opener NO_JOURNAL = () -> {
+        throw new IOException("this log has no journal");
+    };
+
     /** What the log must hold. */
     private record Model(long first, List<TestBatch.Entry> entries) {
         long next() {
@@ -181,7 +185,7 @@ final class SegmentLogCrashTest {
 
     static List<TestBatch.Entry> readerEntries(MemoryDisk disk) throws IOException {
         List<TestBatch.Entry> entries = new ArrayList<>();
-        try (SegmentLogReader reader = SegmentLogReader.open(disk)) {
+        try (SegmentLogReader reader = SegmentLogReader.open(disk, NO_JOURNAL)) {
             for (LogRecord record = reader.next(); record != null; record = reader.next()) {
                 entries.add(TestBatch.Entry.of(record));
             }

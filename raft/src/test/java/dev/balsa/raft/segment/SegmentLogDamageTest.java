@@ -273,7 +273,7 @@ final class SegmentLogDamageTest {
         bytes[fifth + 60] ^= 1;
         disk.replace(name, bytes);
         long steps = disk.steps();
-        try (SegmentLogReader reader = SegmentLogReader.open(disk)) {
+        try (SegmentLogReader reader = SegmentLogReader.open(disk, SegmentLogCrashTest.NO_JOURNAL)) {
             for (int i = 0; i < 4; i++) {
                 LogRecord record = Objects.requireNonNull(reader.next());
                 assertThat(record.index()).isEqualTo(entries.get(i).index());

@@ -1,6 +1,9 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -15,12 +18,47 @@ public final class AnyNode {
     @SuppressWarnings("NullAway.Init")
     private AccessOptions access;
 
+    private @Nullable ClusterReport last;
+
     /** @throws UserError as {@link AccessOptions#access} */
     public Access access() {
         return access.access();
     }
 
+    public String address() {
+        return address;
+    }
+
     public ClusterReport report(Access who) {
         return ClusterReport.ask(address, who);
+    }
+
+    /**
+     * As {@link #report(Access)}, for somebody who goes on looking: when the node that is asked is gone, another one of
+     * the last report is.
+     */
+    public ClusterReport again(Access who, List<List<String>> questions) {
+        ClusterReport before = last;
+        try {
+            last = ClusterReport.ask(address, who, questions);
+        } catch (UserError gone) {
+            last = before == null ? null : another(before, who, questions);
+            if (last == null) {
+                last = before;
+                throw gone;
+            }
+        }
+        return last;
+    }
+
+    private static @Nullable ClusterReport another(ClusterReport known, Access who, List<List<String>> questions) {
+        for (ClusterMap.Node node : known.map().nodes()) {
+            try {
+                return ClusterReport.ask(ClusterReport.addressOf(node), who, questions);
+            } catch (UserError _) {
+                // The next one may be there.
+            }
+        }
+        return null;
     }
 }

@@ -11,18 +11,36 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What every node of a cluster says of itself, asked one after the other. Immutable. */
+/** What every node of a cluster says of itself, asked at the same time. Immutable. */
 public record ClusterReport(ClusterMap map, List<Answer> answers) {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     /**
      * @param report null: it did not answer
      * @param problem why, or empty
+     * @param more answers to further questions, as maps, lists, texts and numbers; what it does not know is a text
      */
-    public record Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem) {}
+    public record Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem, List<Object> more) {
+        public Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem) {
+            this(node, report, problem, List.of());
+        }
+
+        /** The answer to a further question, if it is a map; else an empty one. */
+        NodeReport told(int question) {
+            return new NodeReport(question < more.size() ? NodeReport.map(more.get(question)) : Map.of());
+        }
+
+        /** The answer to a further question, if it is a list; else an empty one. */
+        List<?> list(int question) {
+            return question < more.size() && more.get(question) instanceof List<?> items ? items : List.of();
+        }
+    }
 
     /**
      * A group as its leader sees it.
@@ -31,8 +49,16 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
      */
     public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
 
-    /** Asks {@code address} who is there, then everyone. */
     public static ClusterReport ask(String address, Access access) {
+        return ask(address, access, List.of());
+    }
+
+    /**
+     * Asks {@code address} who is there, then everyone.
+     *
+     * @param questions further ones, to each node
+     */
+    public static ClusterReport ask(String address, Access access, List<List<String>> questions) {
         ClusterMap map;
         try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
             map = map(client, address);
@@ -41,11 +67,11 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
             throw new UserError((said.startsWith("cannot reach") ? said : "cannot reach " + address + ": " + said)
                     + ". Is it running? Start one with 'balsa up'.");
         }
-        List<Answer> answers = new ArrayList<>();
-        for (ClusterMap.Node node : map.nodes()) {
-            answers.add(ask(node, access));
+        List<Future<Answer>> answers;
+        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+            answers = map.nodes().stream().map(node -> all.submit(() -> ask(node, access, questions))).toList();
         }
-        return new ClusterReport(map, answers);
+        return new ClusterReport(map, answers.stream().map(Future::resultNow).toList());
     }
 
     /** The map that a server goes by. */
@@ -56,10 +82,19 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         return ClusterMapCodec.decode(bytes);
     }
 
-    private static Answer ask(ClusterMap.Node node, Access access) {
-        int port = node.clusterPort() != 0 ? node.clusterPort() : node.port();
-        try (RespClient client = RespClient.open(node.host() + ":" + port, access, TIMEOUT_MILLIS)) {
-            return new Answer(node, status(client), "");
+    /** Where a node is asked about itself. */
+    static String addressOf(ClusterMap.Node node) {
+        return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();
+    }
+
+    private static Answer ask(ClusterMap.Node node, Access access, List<List<String>> questions) {
+        try (RespClient client = RespClient.open(addressOf(node), access, TIMEOUT_MILLIS)) {
+            NodeReport status = status(client);
+            List<Object> more = new ArrayList<>();
+            for (List<String> question : questions) {
+                more.add(NodeReport.plain(client.tell(question)));
+            }
+            return new Answer(node, status, "", more);
         } catch (IOException | RuntimeException e) {
             return new Answer(node, null, String.valueOf(e.getMessage()));
         }

@@ -2,9 +2,12 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.NodeIdentity;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.cluster.StaticMap;
+import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class Joining {
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int SHORT_MILLIS = 1_000;
-    private static final int CLUSTER_DISTANCE = 100;
     private static final int PLAIN_PORT = 6379;
 
     private final NodeConfig config;
@@ -88,7 +90,7 @@ public final class Joining {
         Access access = Access.link(config);
         List<String> failures = new ArrayList<>();
         for (String word : config.value("join").trim().split("[, ]+", -1)) {
-            String address = word.contains(":") ? word : word + ":" + (PLAIN_PORT + CLUSTER_DISTANCE);
+            String address = word.contains(":") ? word : word + ":" + (PLAIN_PORT + NamedMembers.CLUSTER_DISTANCE);
             try {
                 return ask(config, address, access);
             } catch (UserError refusal) {
@@ -118,7 +120,8 @@ public final class Joining {
 
     private static String clusterPortBeside(String address) {
         int colon = address.lastIndexOf(':');
-        return address.substring(0, colon) + ":" + (Integer.parseInt(address.substring(colon + 1)) + CLUSTER_DISTANCE);
+        int port = Integer.parseInt(address.substring(colon + 1)) + NamedMembers.CLUSTER_DISTANCE;
+        return address.substring(0, colon) + ":" + port;
     }
 
     /** @param reached the address from which the cluster was reached: it leads back */
@@ -126,7 +129,7 @@ public final class Joining {
         String id = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
         String host = config.value("node-name").isEmpty() ? StaticMap.host(config, reached) : config.value("node-name");
         int client = config.clientPort();
-        int cluster = config.clusterPort() != 0 ? config.clusterPort() : client + CLUSTER_DISTANCE;
+        int cluster = config.clusterPort() != 0 ? config.clusterPort() : client + NamedMembers.CLUSTER_DISTANCE;
         return new ClusterMap.Node(id, host, client, cluster, config.raftPort());
     }
 
@@ -141,12 +144,13 @@ public final class Joining {
             return;
         }
         Access access = Access.link(config);
+        Wishes.Spread spread = ReplicaCount.wished(ClusterReport.ask(address, access));
         ClusterMap map = new MapChange(() -> ClusterReport.ask(address, access), access)
-                .apply(now -> with(now, self));
+                .apply(now -> with(now, self, spread));
         StartMap.keep(config.dir(), map);
     }
 
-    private static ClusterMap with(ClusterMap map, ClusterMap.Node self) {
+    private static ClusterMap with(ClusterMap map, ClusterMap.Node self, Wishes.Spread spread) {
         for (ClusterMap.Node node : map.nodes()) {
             if (node.raftAddress().equals(self.raftAddress()) && !node.id().equals(self.id())) {
                 throw new UserError("the cluster has a member at " + node.raftAddress()
@@ -154,6 +158,6 @@ public final class Joining {
                         + node.clusterAddress());
             }
         }
-        return map.with(self);
+        return Placement.joined(map, self, spread);
     }
 }

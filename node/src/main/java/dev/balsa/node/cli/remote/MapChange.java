@@ -20,11 +20,11 @@ public final class MapChange {
     private static final byte[] SUBCOMMAND = "SETMAP".getBytes(StandardCharsets.US_ASCII);
 
     private final Supplier<ClusterReport> reports;
-    private final FirstGroup first;
+    private final GroupLeader first;
 
     public MapChange(Supplier<ClusterReport> reports, Access access) {
         this.reports = reports;
-        this.first = new FirstGroup(reports, access);
+        this.first = new GroupLeader(0, reports, access);
     }
 
     /**

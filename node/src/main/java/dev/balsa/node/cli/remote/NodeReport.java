@@ -38,7 +38,7 @@ public record NodeReport(Map<String, Object> fields) {
         return reports;
     }
 
-    private static Map<String, Object> map(Object value) {
+    static Map<String, Object> map(Object value) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (value instanceof Map<?, ?> entries) {
             entries.forEach((name, field) -> fields.put(String.valueOf(name), field));
@@ -46,7 +46,7 @@ public record NodeReport(Map<String, Object> fields) {
         return fields;
     }
 
-    private static Object plain(RespReply reply) {
+    static Object plain(RespReply reply) {
         return switch (reply) {
             case RespReply.Map(List<RespReply> keysAndValues) -> {
                 Map<String, Object> fields = new LinkedHashMap<>();

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -80,11 +81,16 @@ public final class RespClient implements AutoCloseable {
 
     /** Sends a request of text and returns its reply. @throws UserError with the text of an error reply */
     public RespReply ask(String... words) throws IOException {
+        return ask(words(words));
+    }
+
+    /** Words as they are sent. */
+    public static byte[][] words(String... words) {
         byte[][] arguments = new byte[words.length][];
         for (int i = 0; i < words.length; i++) {
             arguments[i] = words[i].getBytes(StandardCharsets.UTF_8);
         }
-        return ask(arguments);
+        return arguments;
     }
 
     /** Sends a request and returns its reply. @throws UserError with the text of an error reply */
@@ -97,17 +103,32 @@ public final class RespClient implements AutoCloseable {
         return reply;
     }
 
+    /** Sends a request of text and returns its reply, also if it is an error. */
+    RespReply tell(List<String> words) throws IOException {
+        send(words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
+        return receive();
+    }
+
     public void send(byte[]... arguments) throws IOException {
+        send(List.<byte[][]>of(arguments));
+    }
+
+    /** Sends requests at once; each has a reply to {@link #receive}. */
+    public void send(List<byte[][]> requests) throws IOException {
         int size = 64;
-        for (byte[] argument : arguments) {
-            size += argument.length + 32;
+        for (byte[][] request : requests) {
+            for (byte[] argument : request) {
+                size += argument.length + 32;
+            }
         }
-        RespWriter request = new RespWriter(size);
-        request.array(arguments.length);
-        for (byte[] argument : arguments) {
-            request.bulk(argument);
+        RespWriter out = new RespWriter(size);
+        for (byte[][] request : requests) {
+            out.array(request.length);
+            for (byte[] argument : request) {
+                out.bulk(argument);
+            }
         }
-        socket.getOutputStream().write(request.array(), 0, request.length());
+        socket.getOutputStream().write(out.array(), 0, out.length());
     }
 
     /** The next reply; an error reply is returned as such. */

@@ -18,10 +18,13 @@ public final class Standing {
     public static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
         for (ClusterReport.Lead lead : report.leads()) {
             List<String> members = lead.group().members();
+            String group = "group " + lead.group().id();
             if (members.size() == 1) {
+                if (report.map().nodes().size() > 1 && members.contains(node.id())) {
+                    return group + " is on no other node. First: balsa cluster replicas 3";
+                }
                 continue;
             }
-            String group = "group " + lead.group().id();
             if (lead.leader() == null) {
                 return group + " has no leader";
             }

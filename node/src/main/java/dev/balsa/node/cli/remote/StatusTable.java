@@ -1,29 +1,32 @@
 package dev.balsa.node.cli.remote;
 
+import static dev.balsa.node.cli.remote.TextTable.text;
+
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.slot.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** A report as tables for people. Stateless. */
 public final class StatusTable {
     private StatusTable() {}
 
-    public static String of(ClusterReport report) {
-        List<String[]> nodes = new ArrayList<>();
-        nodes.add(new String[] {"NODE", "ID", "CLIENTS", "CLUSTER", "STATE", "LEADS", "KEYS", "DATA", "RSS", "UPTIME",
-                "VERSION"});
+    /** @param columns how wide it may be; what matters least is left out */
+    public static String of(ClusterReport report, int columns) {
+        TextTable nodes = new TextTable(text("NODE", 0), text("ID", 9), text("CLIENTS", 0), text("CLUSTER", 8),
+                text("STATE", 0), text("LEADS", 0), text("KEYS", 2), text("DATA", 1), text("RSS", 5), text("UPTIME", 3),
+                text("VERSION", 0));
         for (int i = 0; i < report.answers().size(); i++) {
-            nodes.add(node(report, i));
+            nodes.row(node(report, i));
         }
-        List<String[]> groups = new ArrayList<>();
-        groups.add(new String[] {"GROUP", "SLOTS", "LEADER", "TERM", "LAST", "COMMITTED", "SNAPSHOT", "KEYS", "DATA",
-                "LOG", "FOLLOWERS"});
+        TextTable groups = new TextTable(text("GROUP", 0), text("SLOTS", 1), text("LEADER", 0), text("TERM", 5),
+                text("LAST", 7), text("COMMITTED", 9), text("SNAPSHOT", 8), text("KEYS", 2), text("DATA", 3),
+                text("LOG", 4), text("FOLLOWERS", 0));
         for (ClusterReport.Lead lead : report.leads()) {
-            groups.add(group(report, lead));
+            groups.row(group(report, lead));
         }
-        return aligned(nodes) + "\n" + aligned(groups);
+        return nodes.in(columns) + "\n" + groups.in(columns);
     }
 
     private static String[] node(ClusterReport report, int i) {
@@ -37,17 +40,18 @@ public final class StatusTable {
         if (status == null) {
             return new String[] {name, id, clients, cluster, "down", "", "", "", "", "", answer.problem()};
         }
+        boolean drained = status.text("wishes").contains("drained=" + node.id());
         long leads = status.groups().stream().filter(group -> group.text("role").equals("leader")).count();
         long keys = status.groups().stream().mapToLong(group -> group.number("keys")).sum();
         return new String[] {
-            name, id, clients, cluster, "up", Long.toString(leads), Long.toString(keys),
+            name, id, clients, cluster, drained ? "drained" : "up", Long.toString(leads), Long.toString(keys),
                     size(status.number("used-bytes")),
             size(status.number("resident-bytes")), duration(status.number("uptime-millis")),
             status.text("version") + problems(status)
         };
     }
 
-    private static String problems(NodeReport status) {
+    static String problems(NodeReport status) {
         StringBuilder text = new StringBuilder();
         for (NodeReport group : status.groups()) {
             if (!group.text("problem").isEmpty()) {
@@ -59,31 +63,36 @@ public final class StatusTable {
 
     private static String[] group(ClusterReport report, ClusterReport.Lead lead) {
         String id = Integer.toString(lead.group().id());
-        List<String> ranges = new ArrayList<>();
-        for (SlotRange range : lead.group().slots()) {
-            ranges.add(range.first() + "-" + range.last());
-        }
-        String slots = String.join(" ", ranges);
+        String slots = slots(lead.group());
         NodeReport group = lead.report();
         if (group == null || lead.leader() == null) {
             return new String[] {id, slots, "none", "", "", "", "", "", "", "", "no majority of its members answers"};
-        }
-        List<String> followers = new ArrayList<>();
-        for (NodeReport follower : group.list("followers")) {
-            boolean alive = follower.number("alive") != 0;
-            followers.add(name(report, follower.text("id")) + (alive ? " -" + follower.number("lag") : " down"));
         }
         return new String[] {
             id, slots, name(report, lead.leader().id()), Long.toString(group.number("term")),
                     Long.toString(group.number("last-index")),
             Long.toString(group.number("committed-index")), Long.toString(group.number("snapshot-index")),
             Long.toString(group.number("keys")), size(group.number("used-bytes")), size(group.number("log-bytes")),
-                    String.join(", ", followers)
+                    followers(report, group)
         };
     }
 
+    static String slots(ClusterMap.Group group) {
+        return group.slots().stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(" "));
+    }
+
+    /** How far each is behind its leader. */
+    static String followers(ClusterReport report, NodeReport group) {
+        List<String> followers = new ArrayList<>();
+        for (NodeReport follower : group.list("followers")) {
+            boolean alive = follower.number("alive") != 0;
+            followers.add(name(report, follower.text("id")) + (alive ? " -" + follower.number("lag") : " down"));
+        }
+        return String.join(", ", followers);
+    }
+
     /** {@code node 2}, or the id if the map does not have it. */
-    private static String name(ClusterReport report, String id) {
+    static String name(ClusterReport report, String id) {
         for (int i = 0; i < report.map().nodes().size(); i++) {
             if (report.map().nodes().get(i).id().equals(id)) {
                 return "node " + (i + 1);
@@ -92,7 +101,7 @@ public final class StatusTable {
         return id;
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         if (bytes < 0) {
             return "-";
         }
@@ -116,23 +125,5 @@ public final class StatusTable {
         }
         return seconds < 86_400 ? seconds / 3600 + "h" + seconds / 60 % 60 + "m" : seconds / 86_400 + "d"
                 + seconds / 3600 % 24 + "h";
-    }
-
-    private static String aligned(List<String[]> rows) {
-        int[] widths = new int[rows.getFirst().length];
-        for (String[] row : rows) {
-            for (int i = 0; i < row.length; i++) {
-                widths[i] = Math.max(widths[i], row[i].length());
-            }
-        }
-        StringBuilder text = new StringBuilder();
-        for (String[] row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < row.length; i++) {
-                line.append(row[i]).append(" ".repeat(widths[i] - row[i].length() + 2));
-            }
-            text.append(line.toString().stripTrailing()).append('\n');
-        }
-        return text.toString();
     }
 }

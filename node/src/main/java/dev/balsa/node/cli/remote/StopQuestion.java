@@ -19,12 +19,12 @@ public final class StopQuestion {
     private static final int LEASE_MILLIS = 60_000;
 
     private final Supplier<ClusterReport> reports;
-    private final FirstGroup first;
+    private final GroupLeader first;
     private final Consumer<String> notes;
 
     public StopQuestion(Supplier<ClusterReport> reports, Access access, Consumer<String> notes) {
         this.reports = reports;
-        this.first = new FirstGroup(reports, access);
+        this.first = new GroupLeader(0, reports, access);
         this.notes = notes;
     }
 
@@ -56,12 +56,12 @@ public final class StopQuestion {
                 if (objection == null || last) {
                     return objection;
                 }
-            } catch (FirstGroup.NoAnswer silence) {
+            } catch (GroupLeader.NoAnswer silence) {
                 if (last) {
                     throw silence;
                 }
             }
-            Thread.sleep(FirstGroup.PAUSE_MILLIS);
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
         }
     }
 

@@ -94,6 +94,11 @@ public final class ReadyKeys {
         byte[] text = waiter.command();
         boolean decoded = RespArrays.decode(text, 0, text.length, args) == text.length;
         Command command = decoded ? call.context().commands().find(args) : null;
+        if (CommandSlots.lent(call.context().commands(), args, keyspace.loans()) != CommandSlots.HERE) {
+            // It is looked at again when what it needs is back.
+            keyspace.loans().passOver(waiters.equals(keyspace.waiters()));
+            return false;
+        }
         reply.reset();
         reply.protocol(listener.protocol(waiter.id()));
         listener.begins(waiter.id(), reply);
@@ -119,7 +124,7 @@ public final class ReadyKeys {
             reply.reset();
             reply.protocol(listener.protocol(ended.waiter().id()));
             switch (ended.how()) {
-                case TIMEOUT, GONE -> reply.nilArray();
+                case TIMEOUT, GONE, MOVED -> reply.nilArray();
                 case ERROR -> reply.error(UNBLOCKED);
                 case TERM -> reply.error(OTHER_LEADER);
             }

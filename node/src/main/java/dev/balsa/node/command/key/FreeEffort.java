@@ -1,7 +1,5 @@
 package dev.balsa.node.command.key;
 
-import static dev.balsa.node.engine.Keyspace.MISSING;
-
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Streams;
@@ -17,11 +15,10 @@ final class FreeEffort {
 
     private FreeEffort() {}
 
-    /** Whether the value of the key that argument {@code i} names has more than a few parts. */
-    static boolean isLarge(Call call, int i) {
+    /** Whether the value behind {@code ref}, of the key that argument {@code i} names, has more than a few parts. */
+    static boolean isLarge(Call call, int i, int ref) {
         Database db = call.db();
-        int ref = db.find(call.args().array(), call.args().offset(i), call.args().length(i));
-        return ref != MISSING && db.isLarge(ref) && switch (db.type(ref)) {
+        return db.isLarge(ref) && switch (db.type(ref)) {
             case STRING -> false;
             case LIST -> call.list(i, ref).size() > SMALL;
             case SET -> db.sets().size(ref) > SMALL;

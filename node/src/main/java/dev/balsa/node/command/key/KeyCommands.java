@@ -121,12 +121,17 @@ public final class KeyCommands {
 
     // UNLINK key [key ...]
     private static void unlink(Call call) {
-        for (int i = 1; i < call.args().count(); i++) {
-            if (FreeEffort.isLarge(call, i)) {
-                call.keyspace().listener().freedLater(1);
-            }
+        Args args = call.args();
+        int removed = 0;
+        for (int i = 1; i < args.count(); i++) {
+            int at = i;
+            removed += call.db().remove(args.array(), args.offset(i), args.length(i), ref -> {
+                if (FreeEffort.isLarge(call, at, ref)) {
+                    call.keyspace().listener().freedLater(1);
+                }
+            }) ? 1 : 0;
         }
-        del(call);
+        call.reply().integer(removed);
     }
 
     // DEL key [key ...]

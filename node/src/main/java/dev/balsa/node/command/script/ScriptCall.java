@@ -3,6 +3,7 @@ package dev.balsa.node.command.script;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
@@ -106,7 +107,7 @@ final class ScriptCall {
         if (command.spec().has(CommandFlag.DENYOOM) && run.scripting().memoryFull() && !run.mayTakeMemory()) {
             return "-OOM command not allowed when used memory > 'maxmemory'.";
         }
-        return keysElsewhere(run.scripting().surroundings(), command, args)
+        return keysElsewhere(run, command, args)
                 ? "Script attempted to access a non local key in a cluster node" : null;
     }
 
@@ -119,13 +120,18 @@ final class ScriptCall {
         return problem == null ? null : "-" + problem;
     }
 
-    private static boolean keysElsewhere(Scripting.Surroundings surroundings, Command command, Args args) {
+    private static boolean keysElsewhere(ScriptRun run, Command command, Args args) {
+        Scripting.Surroundings surroundings = run.scripting().surroundings();
         if (surroundings.ownsAll()) {
             return false;
         }
         boolean[] elsewhere = new boolean[1];
-        int keys = SpecTable.keys(command.spec(), args,
-                at -> elsewhere[0] |= !surroundings.owns(Slots.slot(args, at)));
+        Loans loans = run.keyspace().loans();
+        int keys = SpecTable.keys(command.spec(), args, at -> {
+            int slot = Slots.slot(args, at);
+            elsewhere[0] |= loans.isLent(slot) || !surroundings.owns(slot)
+                    && !loans.guests().isOne(args.array(), args.offset(at), args.length(at));
+        });
         return keys > 0 && elsewhere[0];
     }
 

@@ -17,11 +17,10 @@ import java.util.List;
 
 /** CLUSTER and the commands around it: the node's administration and the front serve them, or refuse them. */
 public final class ClusterCommands {
-    private static final String SLOTS = "slots are given to groups by the configuration (groups)";
-    private static final String JOIN = "a new node joins by itself: balsa node --join HOST:PORT";
+    private static final String SLOTS = "slots always belong to a group, and go by balsa cluster move SLOTS --to GROUP";
     private static final String REMOVE = "a node is taken out by balsa cluster remove NODE";
-    private static final String PLACES = "each node has every group, and follows whoever leads it";
-    private static final String EPOCHS = "epochs are Raft terms. There is nothing to bump or to flush";
+    private static final String PLACES = "the cluster places replicas itself: balsa cluster replicas N";
+    private static final String EPOCHS = "epochs are Raft terms. There is nothing to bump";
 
     public static final List<Command> TABLE = table(
             container("cluster", -2).of("cluster")
@@ -41,8 +40,10 @@ public final class ClusterCommands {
                     elsewhere("failover", -2, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
                             .syntax("[options=(FORCE | TAKEOVER)]")
                             .doc("3.0.0", "O(1)", "Hands leadership over to this node."),
-                    fixed(EPOCHS, "flushslots", 2, "3.0.0"),
-                    fixed(REMOVE, "forget", 3, "3.0.0"),
+                    fixed(SLOTS, "flushslots", 2, "3.0.0"),
+                    elsewhere("forget", 3, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
+                            .syntax("node-id")
+                            .doc("3.0.0", "O(1)", "Takes a node out that is drained or dead."),
                     elsewhere("getkeysinslot", 4, STALE).of("cluster").tips("nondeterministic_output")
                             .syntax("slot:integer count:integer")
                             .doc("3.0.0", "O(N), N = keys replied", "Replies with names of keys of a hash slot."),
@@ -55,7 +56,9 @@ public final class ClusterCommands {
                             .doc("3.0.0", "O(N), N = bytes of the key", "Replies with the hash slot of a key."),
                     elsewhere("links", 2, STALE).of("cluster").tips("nondeterministic_output")
                             .doc("7.0.0", "O(1)", "Lists connections between nodes: always empty, there is no gossip."),
-                    fixed(JOIN, "meet", -4, "3.0.0"),
+                    elsewhere("meet", -4, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
+                            .syntax("ip:string port:integer [cluster-bus-port:integer^4.0.0]")
+                            .doc("3.0.0", "O(1)", "Has a server alone without keys join a cluster."),
                     elsewhere("myid", 2, STALE).of("cluster")
                             .doc("3.0.0", "O(1)", "Replies with the id of the node."),
                     elsewhere("myshardid", 2, STALE).of("cluster").tips("nondeterministic_output")

@@ -6,13 +6,15 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Row;
+import dev.balsa.node.engine.shared.GroupPlan;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 
 /**
- * BALSA SETMAP: the cluster's nodes and members change. A member of an older version answers its entry with an error
- * that nobody reads, and keeps to its configuration; so whoever changes the map first asks whether all can follow.
+ * BALSA SETMAP and SETGROUPS: the cluster's nodes, members and groups change. A member of an older version answers
+ * the entry with an error that nobody reads, and keeps to its configuration; so whoever changes them first asks
+ * whether all can follow.
  */
 final class MapCommand {
     /** That of the map which follows from the configurations. */
@@ -21,6 +23,10 @@ final class MapCommand {
     static final Row SETMAP = write("setmap", 3, MapCommand::setMap, NOSCRIPT, NO_MULTI).of("server")
             .internal()
             .doc("7.2.0", "O(N), N = nodes and groups", "Replaces the cluster map, if nobody else has meanwhile.");
+
+    static final Row SETGROUPS = write("setgroups", 3, MapCommand::setGroups, NOSCRIPT, NO_MULTI).of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = groups", "Replaces the number of groups to be, if nobody else has meanwhile.");
 
     private MapCommand() {}
 
@@ -42,5 +48,25 @@ final class MapCommand {
         call.reply().array(2);
         call.reply().integer(done ? 1 : 0);
         call.reply().bulk(map.bytes());
+    }
+
+    // BALSA SETGROUPS plan: the same of the number of groups.
+    private static void setGroups(Call call) {
+        GroupPlan next;
+        try {
+            next = GroupPlan.of(call.args().copy(2));
+        } catch (IllegalArgumentException e) {
+            call.reply().error("ERR " + e.getMessage());
+            return;
+        }
+        GroupPlan plan = call.keyspace().cluster().groups();
+        boolean done = next.version() == plan.version() + 1;
+        if (done) {
+            plan = next;
+            call.keyspace().cluster(call.keyspace().cluster().with(plan));
+        }
+        call.reply().array(2);
+        call.reply().integer(done ? 1 : 0);
+        call.reply().bulk(plan.toBytes());
     }
 }

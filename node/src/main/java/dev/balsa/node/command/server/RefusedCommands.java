@@ -20,8 +20,8 @@ import java.util.List;
 
 /** Commands of Redis that cannot mean anything here: each says why, and what to use instead. */
 public final class RefusedCommands {
-    private static final String RAFT = "replication is Raft. Name every member in a cluster-node line of its "
-            + "configuration; 'balsa migrate' takes over the data of a running Redis";
+    private static final String RAFT = "replication is Raft. 'balsa node --join HOST:PORT' starts a node that "
+            + "joins a cluster; 'balsa migrate' takes over the data of a running Redis";
     private static final String NO_MODULES = "native modules cannot run in a Java process. Use the built-in commands";
 
     public static final List<Command> TABLE = table(

@@ -163,20 +163,25 @@ public final class ServerCommands {
                     .doc("5.0.0", "O(1)", "Draws something and shows the version."),
             container("balsa", -2).of("server")
                     .doc("7.2.0", "depends on the subcommand", "What nodes and proxies of Balsa ask each other.").subs(
-                    ScriptCommands.AS, ScriptCommands.ASREAD, elsewhere("digest", -2, ADMIN, NOSCRIPT).of("server")
+                    ScriptCommands.AS, ScriptCommands.ASREAD, WaitingCommands.AWAIT,
+                    LookBackCommands.BACKUP, LookBackCommands.BACKUPS,
+                    elsewhere("digest", -2, ADMIN, NOSCRIPT).of("server")
                             .doc("7.2.0", "O(1)", "Replies with the digest of every group on this node."),
                     KeyCommands.EVICT, SourceCommands.APPLY, SourceCommands.FOLLOW,
-                    LookBackCommands.AT, LookBackCommands.EVENTS, LookBackCommands.HISTORY,
+                    LookBackCommands.AT, LookBackCommands.EVENTS, LookBackCommands.HISTORY, LookBackCommands.KEYS,
                     TransactionCommands.EXEC, TransactionCommands.EXECFREE, TransactionCommands.EXECREAD,
-                    elsewhere("from", -4, NOSCRIPT, NO_MULTI).of("server").internal()
+                    FollowingCommands.FEEDS, elsewhere("from", -4, NOSCRIPT, NO_MULTI).of("server").internal()
                             .doc("7.2.0", "that of the command", "Runs a command of a client that tracks keys."),
                     ScriptCommands.FULL, UserCommands.GETUSERS, elsewhere("group", -4, NOSCRIPT, NO_MULTI).of("server")
                             .doc("7.2.0", "that of the command", "Runs a command without keys in one group led here."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("7.2.0", "O(1)", "Lists the subcommands."),
-                    elsewhere("map", 2, NOSCRIPT, LOADING, STALE).of("server")
+                    FollowingCommands.HOLD, elsewhere("map", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
-                    ScriptCommands.KEEP, StopLeaseCommand.LEASE, ScriptCommands.SCRIPT, MapCommand.SETMAP,
-                    UserCommands.SETUSERS,
+                    ScriptCommands.KEEP, StopLeaseCommand.LEASE, LoanCommands.LEND, LoanCommands.OUTCOME,
+                    LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
+                    MapCommand.SETGROUPS, MapCommand.SETMAP, LoanCommands.SETTLE, LoanCommands.SETTLED,
+                    LoanCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
+                    SlotCommands.SLOTS, LookBackCommands.SLOW,
                     elsewhere("status", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Tells about this node and its groups."),
                     elsewhere("track", -2, NOSCRIPT, LOADING, STALE).of("server").internal()

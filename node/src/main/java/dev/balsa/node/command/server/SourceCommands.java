@@ -11,11 +11,20 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Waiters;
+import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.shared.SourcePosition;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  *     BALSA FOLLOW key BEGIN before id      from nothing, or from another source: all keys go
  *     BALSA APPLY  key id from  end database words word ...  end database words word ...
- *     BALSA FOLLOW key MOVE id offset id offset             the same data, counted from another place
+ *     BALSA FOLLOW key MOVE id offset id offset ...         the same data, counted from another place, or from several:
+ *                                                           a Redis Cluster has a stream for each master
  *     BALSA FOLLOW key END id                               clients may write, and time goes on
+ *     BALSA FOLLOW key VALUE database                       what the source's commands see under the key
  *
  * The key says which group is meant. Each replies where the group stands.
  */
@@ -41,42 +52,45 @@ public final class SourceCommands {
             .key("RW UPDATE", 2).silent().internal()
             .doc("7.2.0", "that of the commands", "Runs commands of the server that a group follows.");
 
+    /**
+     * What a master of a cluster does with FLUSHALL: it has some slots, and this group others. FLUSHALL or FLUSHDB and
+     * the slots follow.
+     */
+    public static final String EMPTY = "BALSA-EMPTY";
+
     private static final int REPLY_BYTES_MAX = 1 << 16;
     private static final int FIRST = 5;
 
     private SourceCommands() {}
 
-    // BALSA FOLLOW key BEGIN before id | MOVE id offset id offset | END id | WHERE
+    // BALSA FOLLOW key BEGIN before id | MOVE id offset id offset ... | END id | VALUE database | WHERE
     private static void follow(Call call) {
         Args args = call.args();
         SourcePosition source = call.keyspace().source();
         long now = call.nowMillis();
         int replied = call.reply().length();
+        if (args.is(3, "VALUE") && args.count() == 5) {
+            value(call, now);
+            return;
+        }
         if (args.is(3, "BEGIN") && args.count() == 6) {
-            String before = args.is(4, "-") ? "" : args.text(4);
-            if (source.id().equals(before)) {
+            if (call.keyspace().slots().isMoving()) {
+                call.reply().error("ERR slots are moving between groups: wait for them, or balsa cluster cancel");
+                return;
+            }
+            if (args.is(4, "-") ? !source.isFollowed() : source.find(args.text(4)) != null) {
                 begin(call, args.text(5));
-            } else if (!source.id().equals(args.text(5))) {
+            } else if (source.find(args.text(5)) == null) {
                 call.reply().error("ERR another one follows a server here");
                 return;
             }
-        } else if (args.is(3, "MOVE") && args.count() == 8) {
-            if (!call.readsInteger(5)) {
-                return;
-            }
-            long from = call.number();
-            if (!call.readsInteger(7)) {
-                return;
-            }
-            if (source.id().equals(args.text(4)) && source.offset() == from) {
-                source.follow(args.text(6), call.number());
-            } else if (!source.id().equals(args.text(6))) {
-                call.reply().error("ERR the group is not there");
+        } else if (args.is(3, "MOVE") && args.count() >= 8 && args.count() % 2 == 0) {
+            if (!moves(call, source)) {
                 return;
             }
         } else if (args.is(3, "END") && args.count() == 5) {
-            if (source.id().equals(args.text(4))) {
-                source.follow("", 0);
+            if (source.find(args.text(4)) != null) {
+                source.end();
             }
         } else if (!args.is(3, "WHERE") || args.count() != 4) {
             call.reply().error(CommandError.SYNTAX);
@@ -84,10 +98,59 @@ public final class SourceCommands {
         }
         call.keyspace().time(now, now);
         call.reply().truncate(replied);
-        call.reply().array(3);
-        call.reply().bulk(source.id());
-        call.reply().integer(source.offset());
-        call.reply().integer(source.database());
+        call.reply().array(source.isFollowed() ? source.streams().size() * 3L : 3);
+        for (SourcePosition.Stream stream : source.streams()) {
+            call.reply().bulk(stream.id());
+            call.reply().integer(stream.offset());
+            call.reply().integer(stream.database());
+        }
+        if (!source.isFollowed()) {
+            call.reply().bulk("");
+            call.reply().integer(0);
+            call.reply().integer(0);
+        }
+    }
+
+    /** Returns whether the group is there now; else it has replied. */
+    private static boolean moves(Call call, SourcePosition source) {
+        Args args = call.args();
+        List<String> ids = new ArrayList<>();
+        List<Long> offsets = new ArrayList<>();
+        for (int i = 4; i < args.count(); i += 2) {
+            if (!call.readsInteger(i + 1)) {
+                return false;
+            }
+            ids.add(args.text(i));
+            offsets.add(call.number());
+        }
+        SourcePosition.Stream from = source.find(ids.removeFirst());
+        long offset = offsets.removeFirst();
+        if (from != null && from.offset() == offset) {
+            source.replace(from, ids, offsets);
+        } else if (source.find(ids.getFirst()) == null) {
+            call.reply().error("ERR the group is not there");
+            return false;
+        }
+        return true;
+    }
+
+    /** As DUMP has it, and its deadline; also if it is due: the source may have prolonged it since. */
+    private static void value(Call call, long now) {
+        if (!call.readsRange(4, 0, call.keyspace().databases() - 1L, null)) {
+            return;
+        }
+        Database database = call.keyspace().database((int) call.number());
+        call.keyspace().timeOfLoading(now);
+        int ref = database.find(call.args().array(), call.args().offset(2), call.args().length(2));
+        call.reply().array(2);
+        if (ref == Keyspace.MISSING) {
+            call.reply().nil();
+            call.reply().integer(0);
+        } else {
+            call.reply().bulk(DumpPayload.dump(database, ref));
+            call.reply().integer(database.deadlineMillis(ref));
+        }
+        call.keyspace().time(now, now);
     }
 
     private static void begin(Call call, String id) {
@@ -99,15 +162,14 @@ public final class SourceCommands {
                 Execution.run(flush, call.with(all));
             }
         }
-        call.keyspace().source().follow(id, 0);
-        call.keyspace().source().moveTo(0, 0);
+        call.keyspace().source().begin(id);
     }
 
     // BALSA APPLY key id from [end database words word ...]: commands up to where the group stands are passed over.
     private static void apply(Call call) {
         Args args = call.args();
-        SourcePosition source = call.keyspace().source();
-        if (!source.isFollowed() || !source.id().equals(args.text(3))) {
+        SourcePosition.Stream source = call.keyspace().source().find(args.text(3));
+        if (source == null) {
             call.reply().error("ERR the group does not follow that");
             return;
         }
@@ -130,7 +192,7 @@ public final class SourceCommands {
         }
     }
 
-    private static @Nullable String applyAll(Call call, SourcePosition source) {
+    private static @Nullable String applyAll(Call call, SourcePosition.Stream source) {
         Args all = call.args();
         Args words = new Args();
         Call inner = new Call(call.keyspace(), words, new RespWriter(256).limit(REPLY_BYTES_MAX), call.context());
@@ -163,6 +225,10 @@ public final class SourceCommands {
     }
 
     private static @Nullable String run(Call inner) {
+        if (inner.args().count() == 3 && inner.args().is(0, EMPTY)) {
+            empty(inner, Slots.parse(inner.args().text(2)), inner.args().is(1, "FLUSHALL"));
+            return null;
+        }
         Command command = Transaction.find(inner.context().commands(), inner.args(), false);
         if (command == null) {
             return "'" + inner.cText(0) + "' is not known here";
@@ -174,5 +240,31 @@ public final class SourceCommands {
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
         return failed ? "'" + inner.cText(0) + "' replies "
                 + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1) : null;
+    }
+
+    /** A master of a cluster was emptied. By a command for each slot: those who follow this group hear of it. */
+    private static void empty(Call call, BitSet slots, boolean all) {
+        Command delete = call.context().commands().find(Args.of("DEL", ""));
+        if (delete == null) {
+            return;
+        }
+        for (int i = 0; i < call.keyspace().databases(); i++) {
+            Database database = call.keyspace().database(i);
+            for (int slot = slots.nextSetBit(0); slot >= 0 && (all || i == call.databaseIndex());
+                    slot = slots.nextSetBit(slot + 1)) {
+                List<byte[]> keys = new ArrayList<>();
+                database.scanSlot(slot, Integer.MAX_VALUE, ref -> {
+                    byte[] key = new byte[database.keyLength(ref)];
+                    MemorySegment.copy(
+                            database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
+                    keys.add(key);
+                });
+                if (!keys.isEmpty()) {
+                    keys.sort(Arrays::compareUnsigned);
+                    keys.addFirst(new byte[] {'D', 'E', 'L'});
+                    Execution.run(delete, call.with(Args.of(keys.toArray(byte[][]::new))).next(i, call.seed()));
+                }
+            }
+        }
     }
 }

@@ -1,13 +1,19 @@
 package dev.balsa.node.command.server;
 
+import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.write;
+import static dev.balsa.proto.command.CommandFlag.BLOCKING;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.Waiters.End;
+import dev.balsa.proto.resp.Args;
 
 /** What groups say to themselves of clients that wait. */
 final class WaitingCommands {
@@ -16,8 +22,31 @@ final class WaitingCommands {
             .of("server").internal()
             .doc("7.2.0", "O(log(N)), N = clients that wait", "Ends the waiting of a client.");
 
+    static final Row AWAIT = read("await", -4, WaitingCommands::await, BLOCKING, NOSCRIPT, NO_MULTI)
+            .of("server").internal().keys("RO", 3, -1, 1)
+            .doc("7.2.0", "O(N), N = keys", "Waits until there is something under a key, and takes nothing.");
+
     private WaitingCommands() {}
 
+    // BALSA AWAIT LIST | ZSET key [key ...]
+    private static void await(Call call) {
+        Args args = call.args();
+        boolean list = args.is(2, "LIST");
+        if (!list && !args.is(2, "ZSET")) {
+            call.reply().error(CommandError.SYNTAX);
+            return;
+        }
+        for (int i = 3; i < args.count(); i++) {
+            int ref = call.peek(i);
+            if (ref != Keyspace.MISSING && call.db().type(ref) == (list ? ValueType.LIST : ValueType.ZSET)) {
+                call.reply().integer(1);
+                return;
+            }
+        }
+        if (!call.waits(list ? Waiters.Kind.LIST : Waiters.Kind.ZSET, 3, args.count(), 0)) {
+            call.reply().integer(0);
+        }
+    }
 
     // BALSA UNBLOCK id TIMEOUT | ERROR | GONE
     private static void unblock(Call call) {

@@ -1,7 +1,7 @@
 package dev.balsa.node.command.string;
 
-import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.elsewhere;
+import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.table;
 import static dev.balsa.node.command.call.Row.write;
 import static dev.balsa.node.engine.Keyspace.MISSING;

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.rdb;
 
+import dev.balsa.node.engine.shared.SlotStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,33 +9,51 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Joins files that {@link RdbWriter} has written for keyspaces without common keys to one that Redis loads. Their keys
- * are copied as they stand; of their heads only the first counts, because all have the same functions. Single use.
+ * are copied as they stand; of their heads only the first counts, because all that serve have the same functions.
+ * Single use.
  */
 public final class RdbMerge {
+    /** The field that says which slots a group had. */
+    public static final String SLOTS_FIELD = "balsa-slots";
+
     private static final int COPY_BYTES = 1 << 18;
     private static final int END_BYTES = 1 + RdbFormat.CHECKSUM_BYTES;
 
     private final Map<String, byte[]> fields = new LinkedHashMap<>();
+    private final TreeMap<Integer, byte[]> slots = new TreeMap<>();
     private final RdbOutput functions = new RdbOutput(64);
+    private boolean hasFunctions;
     private long usedBytes;
     private int version;
 
     private RdbMerge() {}
 
-    /** Writes to a channel, without forcing it. */
-    public static void write(List<FileChannel> files, FileChannel into, RdbProgress progress) throws IOException {
+    /**
+     * Writes to a channel, without forcing it.
+     *
+     * @param files by their groups
+     * @param fields further ones for its head
+     */
+    public static void write(SortedMap<Integer, FileChannel> files, Map<String, byte[]> fields, FileChannel into,
+            RdbProgress progress) throws IOException {
         RdbMerge merge = new RdbMerge();
-        long[] keysAt = new long[files.size()];
-        for (int i = 0; i < files.size(); i++) {
-            keysAt[i] = merge.readHead(files.get(i), i == 0);
+        TreeMap<Integer, Long> keysAt = new TreeMap<>();
+        for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
+            keysAt.put(file.getKey(), merge.readHead(file.getValue(), file.getKey(), keysAt.isEmpty()));
         }
+        if (!SlotStates.fit(merge.slots)) {
+            throw new IOException("slots are on their way from group to group: try again when they have arrived");
+        }
+        merge.fields.putAll(fields);
         RdbOutput out = new RdbOutput(into, progress, false);
         merge.writeHead(out);
-        for (int i = 0; i < files.size(); i++) {
-            copy(files.get(i), keysAt[i], out);
+        for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
+            copy(file.getValue(), keysAt.getOrDefault(file.getKey(), 0L), out);
         }
         out.writeByte(RdbFormat.OPCODE_EOF);
         out.writeChecksum();
@@ -42,7 +61,8 @@ public final class RdbMerge {
     }
 
     /** Reads up to the first database; returns where it begins. */
-    private long readHead(FileChannel file, boolean first) throws IOException {
+    private long readHead(FileChannel file, int group, boolean first) throws IOException {
+        slots.put(group, new byte[0]);
         RdbInput in = new RdbInput(file);
         byte[] magic = new byte[RdbFormat.MAGIC_BYTES];
         for (int i = 0; i < magic.length; i++) {
@@ -56,16 +76,28 @@ public final class RdbMerge {
                 in.readString();
                 String name = new String(in.copyOfString(), StandardCharsets.UTF_8);
                 in.readString();
-                readField(name, in.copyOfString(), first);
+                byte[] value = in.copyOfString();
+                readField(name, value, first);
+                if (name.equals(SLOTS_FIELD)) {
+                    slots.put(group, value);
+                }
             } else if (opcode == RdbFormat.OPCODE_FUNCTION2) {
                 in.readString();
-                if (first) {
+                if (!hasFunctions && hasSlots(group)) {
                     FunctionPayload.write(in.copyOfString(), functions);
                 }
             } else {
+                hasFunctions |= hasSlots(group);
                 return at;
             }
         }
+    }
+
+    /** One that has none may have missed which functions there are. */
+    private boolean hasSlots(int group) {
+        SlotStates states = new SlotStates();
+        states.restore(slots.getOrDefault(group, new byte[0]));
+        return states.version() == 0 || !states.held().isEmpty();
     }
 
     private void readField(String name, byte[] value, boolean first) {

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RdbReader {
     private static final long PROGRESS_BYTES = 1 << 20;
+    private static final long SLICE_BYTES = 16 << 20;
+    private static final int RECLAIMED = 1 << 16;
     private static final String NEWER = ". The server that wrote the file is newer than this one: there, say"
             + " CONFIG SET aof-use-rdb-preamble no, CONFIG SET appendonly yes and BGREWRITEAOF, and take its"
             + " appendonlydir instead of the file";
@@ -31,6 +33,9 @@ public final class RdbReader {
     private Database database;
     private long keys;
     private long told;
+    private @Nullable Runnable slice;
+    private long cutAt;
+    private long keysCut;
 
     // What applies to the next key only.
     private long deadlineMillis;
@@ -83,10 +88,42 @@ public final class RdbReader {
         return in.offset();
     }
 
+    /**
+     * As {@link #loadForeign} for a file of any size: whenever some of it is there, {@code slice} takes the keys, which
+     * then go.
+     */
+    public static void loadSlices(FileChannel channel, Keyspace keyspace, RdbListener listener, Runnable slice)
+            throws IOException {
+        RdbReader reader = new RdbReader(new RdbInput(channel), keyspace, listener, true);
+        reader.slice = slice;
+        reader.load();
+        slice.run();
+    }
+
+    private void cut(Runnable taker) throws IOException {
+        checkKeys();
+        taker.run();
+        keyspace.clear();
+        while (keyspace.reclaim(RECLAIMED)) {
+            // Gives the memory back.
+        }
+        cutAt = in.offset();
+        keysCut = keys;
+    }
+
+    private void checkKeys() throws IOException {
+        if (sizes() != keys - keysCut) {
+            throw in.problem("a key occurs twice");
+        }
+    }
+
     private void load() throws IOException {
-        long before = sizes();
+        keysCut = -sizes();
         int version = readHeader();
         while (readPart()) {
+            if (slice != null && in.offset() - cutAt >= SLICE_BYTES) {
+                cut(slice);
+            }
             if (in.offset() - told >= PROGRESS_BYTES) {
                 told = in.offset();
                 listener.moved(told, keys);
@@ -105,9 +142,7 @@ public final class RdbReader {
         if (in.left() != 0 && !foreign) {
             throw in.problem(in.left() + " bytes follow the end");
         }
-        if (sizes() - before != keys) {
-            throw in.problem("a key occurs twice");
-        }
+        checkKeys();
         listener.moved(in.offset(), keys);
     }
 

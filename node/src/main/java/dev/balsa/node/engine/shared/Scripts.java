@@ -142,6 +142,14 @@ public final class Scripts {
         libraries.forEach((name, code) -> bytes += code.length + (long) OVERHEAD_BYTES);
     }
 
+    /** The texts of all scripts: not to be written to. */
+    public List<byte[]> texts() {
+        List<byte[]> texts = new ArrayList<>();
+        loaded.values().forEach(script -> texts.add(script.body));
+        evaluated.values().forEach(script -> texts.add(script.body));
+        return texts;
+    }
+
     /** How many scripts there are. */
     public int size() {
         return loaded.size() + evaluated.size();

@@ -1,9 +1,12 @@
 package dev.balsa.node.engine.shared;
 
+import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +115,29 @@ public final class WatchMarks {
 
     /** The key was changed. */
     public void changed(int database, byte[] key, int offset, int length) {
-        take(new Key(database, ByteBuffer.wrap(key, offset, length)));
+        if (!marks.isEmpty()) {
+            take(new Key(database, ByteBuffer.wrap(key, offset, length)));
+        }
+    }
+
+    /** The id that the next mark gets. */
+    public long nextId() {
+        return nextId;
+    }
+
+    /** Ids below this one were given elsewhere, to keys that are here now. */
+    public void raise(long id) {
+        nextId = Math.max(nextId, id);
+    }
+
+    /** Keys of these slots are in another group now: who watches them is to hear that they have changed. */
+    public void leave(BitSet slots) {
+        for (Key key : List.copyOf(marks.sequencedKeySet())) {
+            byte[] name = key.copy();
+            if (slots.get(Slots.slot(name, 0, name.length))) {
+                take(key);
+            }
+        }
     }
 
     /** The keys of a database change all at once, if they are there. */

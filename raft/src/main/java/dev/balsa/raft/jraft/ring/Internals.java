@@ -21,6 +21,10 @@ public final class Internals {
         return field(owner.getClass(), name).get(owner);
     }
 
+    public static Object staticValue(Class<?> owner, String name) throws ReflectiveOperationException {
+        return field(owner, name).get(null);
+    }
+
     /** Reads a field of an object of a hidden class: {@code (Object) -> type}. */
     static MethodHandle getter(String owner, String name, Class<?> type) {
         try {

@@ -10,6 +10,7 @@ import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.WaitStrategy;
 import com.lmax.disruptor.dsl.Disruptor;
 import dev.balsa.raft.StateMachine;
+import dev.balsa.raft.jraft.segment.SegmentLogStorage;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Field;
 import java.util.concurrent.ExecutorService;
@@ -31,23 +32,28 @@ public final class NodeRings {
 
     private final RingGuard log;
     private final LogWriter writer;
+    private final LogThread.@Nullable Member shared;
     private final RingGuard entries;
     private final ReadOnlyServiceImpl reads;
     private final FSMCaller applied;
 
-    private NodeRings(RingGuard log, LogWriter writer, RingGuard entries, ReadOnlyServiceImpl reads, FSMCaller applied) {
+    private NodeRings(RingGuard log, LogWriter writer, LogThread.@Nullable Member shared, RingGuard entries,
+            ReadOnlyServiceImpl reads, FSMCaller applied) {
         this.log = log;
         this.writer = writer;
+        this.shared = shared;
         this.entries = entries;
         this.reads = reads;
         this.applied = applied;
     }
 
     /**
+     * @param logThread writes the logs of several groups; null = JRaft's thread does
      * @param lost hears of an exception that cost entries, commits or reads. Not of those of the log's thread: JRaft
      *     reports them itself
      */
-    public static NodeRings guard(NodeImpl node, StateMachine machine, Consumer<Throwable> lost) {
+    public static NodeRings guard(NodeImpl node, StateMachine machine, @Nullable LogThread logThread,
+            Consumer<Throwable> lost) {
         try {
             LogManager logs = (LogManager) Internals.valueOf(node, "logManager");
             Function<Object, @Nullable Object> nobody = event -> null;
@@ -61,8 +67,17 @@ public final class NodeRings {
             var here = new CommittedHere(applied, logs, machine);
             signal(Internals.valueOf(applied, "disruptor"), () -> isHandled(commits, here));
             var writer = new LogWriter(log, NodeRings::closureOf, lost);
-            writer.signal(signal(Internals.valueOf(logs, "disruptor"), writer::isHere));
-            return new NodeRings(log, writer, entries, reads, applied);
+            LogThread.Member shared =
+                    logThread != null && Internals.valueOf(logs, "logStorage") instanceof SegmentLogStorage storage
+                            ? logThread.new Member(log, storage, NodeRings::closureOf, lost)
+                            : null;
+            RingSignal written = signal(Internals.valueOf(logs, "disruptor"),
+                    () -> writer.isHere() || shared != null && shared.isSeenTo());
+            writer.signal(written);
+            if (shared != null) {
+                shared.join(written);
+            }
+            return new NodeRings(log, writer, shared, entries, reads, applied);
         } catch (ReflectiveOperationException e) {
             throw Internals.unknown(e);
         }
@@ -82,6 +97,13 @@ public final class NodeRings {
         writer.write(append);
     }
 
+    /** Comes before the node is shut down. */
+    public void close() {
+        if (shared != null) {
+            shared.leave();
+        }
+    }
+
     /** Answers reads that waited for what a snapshot has brought: JRaft does so only when entries are applied. */
     public void answerReads() {
         reads.onApplied(applied.getLastAppliedIndex());
@@ -91,6 +113,9 @@ public final class NodeRings {
      * What has been standing still for more than {@code looksMax} looks; null = nothing. For the host's watch alone.
      */
     public @Nullable String stuck(int looksMax) {
+        if (shared != null) {
+            shared.look();
+        }
         // Both are asked each time: they count.
         boolean logStuck = log.stuck() > looksMax;
         boolean entriesStuck = entries.stuck() > looksMax;

@@ -112,6 +112,44 @@ final class RingGuard implements EventHandler<Object> {
         }
     }
 
+    /**
+     * Begins the caller's turn, which {@link #endTurn} ends. False if another thread is at it, or JRaft's has not come
+     * by yet.
+     */
+    boolean tryTurn() {
+        if (!turn.tryLock()) {
+            return false;
+        }
+        if (handled == UNKNOWN) {
+            turn.unlock();
+            return false;
+        }
+        progress = ++steps;
+        return true;
+    }
+
+    /** The {@code i}-th event that waits, from 0 on; null if there are fewer. In the caller's turn. */
+    @Nullable Object waiting(int i) {
+        long sequence = handled + 1 + i;
+        return isPublished(sequence) ? ring.get(sequence) : null;
+    }
+
+    /** Handles the next events as one batch. Once in the caller's turn. */
+    void handleNext(int count) throws Exception {
+        progress = ++steps;
+        for (int i = 1; i <= count; i++) {
+            handled++;
+            handle(ring.get(handled), handled, i == count);
+        }
+    }
+
+    void endTurn() {
+        if ((steps & 1) == 1) {
+            progress = ++steps;
+        }
+        turn.unlock();
+    }
+
     @SuppressWarnings("deprecation") // Disruptor has no other way to ask without waiting.
     private boolean isPublished(long sequence) {
         return ring.isPublished(sequence);

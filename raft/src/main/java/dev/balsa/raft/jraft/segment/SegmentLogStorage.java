@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import dev.balsa.raft.segment.Journal;
 import dev.balsa.raft.segment.LogListener;
 import dev.balsa.raft.segment.LogRecord;
 import dev.balsa.raft.segment.SegmentLog;
@@ -12,6 +13,7 @@ import dev.balsa.raft.segment.SegmentLogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -44,7 +46,9 @@ public final class SegmentLogStorage implements LogStorage {
     private final BooleanSupplier sync;
     private final LongConsumer synced;
     private final Consumer<Exception> unreadable;
+    private final @Nullable Journal journal;
     private final LogEntryBatch batch = new LogEntryBatch();
+    private volatile Journal.@Nullable Part part;
     private volatile @Nullable SegmentLog log;
     private volatile @Nullable Throwable failure;
     private volatile @Nullable ConfigurationManager configurations;
@@ -57,21 +61,23 @@ public final class SegmentLogStorage implements LogStorage {
 
     /** @param directory of this group's log alone */
     public SegmentLogStorage(Path directory, SegmentLogConfig config) {
-        this(directory, config, config::sync, nanos -> {}, e -> {});
+        this(directory, config, config::sync, null, nanos -> {}, e -> {});
     }
 
     /**
      * @param sync whether a batch is to be synced, asked for each, instead of what {@code config} says
+     * @param journal holds the end of this log and of others; null = there is none
      * @param synced hears how many nanoseconds each sync took
      * @param unreadable hears of an entry that is there and cannot be read, on the thread that asked for it: what JRaft
      *     makes of the exception depends on who asked, and often it is nothing
      */
     public SegmentLogStorage(
-            Path directory, SegmentLogConfig config, BooleanSupplier sync, LongConsumer synced,
-            Consumer<Exception> unreadable) {
+            Path directory, SegmentLogConfig config, BooleanSupplier sync, @Nullable Journal journal,
+            LongConsumer synced, Consumer<Exception> unreadable) {
         this.directory = directory;
         this.config = config;
         this.sync = sync;
+        this.journal = journal;
         this.synced = synced;
         this.unreadable = unreadable;
     }
@@ -85,7 +91,7 @@ public final class SegmentLogStorage implements LogStorage {
         ConfigurationManager table = options.getConfigurationManager();
         configurations = table;
         try {
-            SegmentLog opened = SegmentLog.open(directory, config, new Findings(table));
+            SegmentLog opened = open(new Findings(table));
             opened.onSync(synced);
             log = opened;
             failure = null;
@@ -93,6 +99,32 @@ public final class SegmentLogStorage implements LogStorage {
         } catch (IOException | RuntimeException e) {
             failed("opened", e);
             return false;
+        }
+    }
+
+    private SegmentLog open(LogListener listener) throws IOException {
+        Journal shared = journal;
+        String name = String.valueOf(Objects.requireNonNull(directory.getParent()).getFileName());
+        if (shared != null) {
+            shared.opens(name);
+        }
+        SegmentLog opened = null;
+        try {
+            opened = SegmentLog.open(directory, config, listener);
+            if (shared != null) {
+                part = shared.join(name, opened, listener);
+            } else if (opened.isJournalled()) {
+                throw new IOException("the end of the log may stand in a journal, which is missing");
+            }
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            if (shared != null) {
+                shared.fail(name);
+            }
+            if (opened != null) {
+                opened.close();
+            }
+            throw e;
         }
     }
 
@@ -205,9 +237,11 @@ public final class SegmentLogStorage implements LogStorage {
             batch.show(entries);
             try {
                 SegmentLog current = open();
-                current.sync(syncsEach(current));
-                current.append(batch);
                 LogEntry last = entries.getLast();
+                Journal.Part shared = part;
+                boolean safe = shared != null && shared.has(last.getId().getIndex());
+                current.sync(!safe && syncsEach(current));
+                current.append(batch);
                 newest = last.getData() == null || last.getData().remaining() > NEWEST_MAX_BYTES ? null : last;
                 return entries.size();
             } catch (IOException | RuntimeException e) {
@@ -217,6 +251,30 @@ public final class SegmentLogStorage implements LogStorage {
                 batch.clear();
             }
         }
+    }
+
+    /**
+     * Adds entries to the journal's next write, before they are appended here. False if they cannot be, or need not:
+     * they are synced as ever then.
+     */
+    public boolean addToJournal(List<LogEntry> entries) {
+        Journal.Part shared = part;
+        if (shared == null || !sync.getAsBoolean()) {
+            return false;
+        }
+        synchronized (batch) {
+            batch.show(entries);
+            try {
+                return shared.add(batch);
+            } finally {
+                batch.clear();
+            }
+        }
+    }
+
+    /** The journal was synced for this log and others; it took so long. */
+    public void synced(long nanos) {
+        synced.accept(nanos);
     }
 
     private boolean syncsEach(SegmentLog current) {
@@ -252,6 +310,10 @@ public final class SegmentLogStorage implements LogStorage {
 
     private boolean cut(Cut cut) {
         newest = null;
+        Journal.Part shared = part;
+        if (shared != null) {
+            shared.cut();
+        }
         try {
             cut.run();
             return true;

@@ -239,7 +239,8 @@ final class SegmentLogStorageTest {
         AtomicInteger syncs = new AtomicInteger();
         Path elsewhere = directory.resolve("elsewhere");
         SegmentLogConfig config = SegmentLogConfig.defaults().withSyncIntervalMillis(60_000);
-        SegmentLogStorage own = new SegmentLogStorage(elsewhere, config, each::get, nanos -> syncs.incrementAndGet(),
+        SegmentLogStorage own = new SegmentLogStorage(elsewhere, config, each::get, null,
+                nanos -> syncs.incrementAndGet(),
                 e -> {});
         LogStorageOptions options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());

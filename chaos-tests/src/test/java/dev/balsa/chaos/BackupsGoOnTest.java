@@ -1,0 +1,133 @@
+package dev.balsa.chaos;
+
+import static dev.balsa.chaos.Until.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.RedisServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The node that keeps backups dies, and the next one goes on with its log: no new copy, and no moment is missing. */
+class BackupsGoOnTest {
+    private static final int CLIENTS = 2;
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Pattern MOMENT = Pattern.compile("as of (\\S+)");
+
+    private static final Pattern GAP = Pattern.compile("--at (\\S+) or ");
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    @Test
+    void the_next_keeper_goes_on_where_the_last_one_ended() throws Exception {
+        RedisServer.require();
+        Path place = directory.resolve("backups");
+        try (TestCluster cluster = TestCluster.create(directory, 3, 3, "backup-to " + place, "backup-every 1d",
+                "backup-standby yes", "spread-leaders-after-millis 0")) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
+            transfers.start();
+            await().atMost(PATIENCE).until(() -> count(place, "manifest") == 1 && count(place, "aof") > 3);
+            Instant before = Instant.now();
+            awaitMoment(place, before);
+            NodeProcess keeper = Until.oneLeads(cluster);
+            keeper.kill();
+            Instant between = Instant.now();
+            await().atMost(PATIENCE).until(() -> count(place, "next") == 1);
+            Instant after = Instant.now();
+            awaitMoment(place, after);
+            transfers.stop();
+            Instant end = Instant.now();
+            awaitMoment(place, end.minusSeconds(2));
+            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
+            for (Instant at : List.of(before, between, after, end.minusSeconds(2))) {
+                assertWhole(place, at, transfers);
+            }
+        }
+    }
+
+    @Test
+    void each_moment_that_is_listed_is_whole_while_slots_move_and_groups_come_and_go() throws Exception {
+        RedisServer.require();
+        Path place = directory.resolve("backups");
+        try (TestCluster cluster = TestCluster.create(directory, 3, 1, "backup-to " + place, "backup-every 1d")) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
+            transfers.start();
+            await().atMost(PATIENCE).until(() -> count(place, "manifest") == 1);
+            List<Instant> moments = new ArrayList<>();
+            for (List<String> change : List.of(List.of("groups", "3", "--wait", "60"),
+                    List.of("move", "0-99", "--to", "1"), List.of("groups", "2", "--wait", "60"))) {
+                Instant before = Instant.now();
+                awaitMoment(place, before);
+                Cli.cluster(cluster.node(1), change.toArray(String[]::new));
+                Instant after = Instant.now();
+                awaitMoment(place, after);
+                System.out.println(change + ": restorable after " + Duration.between(after, Instant.now()));
+                moments.addAll(List.of(before, after));
+            }
+            transfers.stop();
+            for (Instant at : moments) {
+                assertWhole(place, at, transfers);
+            }
+            System.out.println(Cli.balsa("backup", "list", place.toString()));
+        }
+    }
+
+    private static long count(Path place, String ending) throws IOException {
+        if (!Files.isDirectory(place)) {
+            return 0;
+        }
+        try (Stream<Path> all = Files.walk(place)) {
+            return all.filter(path -> path.toString().endsWith("." + ending)).count();
+        }
+    }
+
+    private void awaitMoment(Path place, Instant at) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
+    }
+
+    private String restore(Path place, Instant at) throws IOException {
+        Path dump = Files.createDirectories(directory.resolve("loaded")).resolve("dump.rdb");
+        String said = Cli.balsa("restore", place.toString(), "--at", at.toString(), "--rdb", dump.toString());
+        // While slots move there may be none: then the moments before and behind are named.
+        Matcher other = GAP.matcher(said);
+        return other.find() ? Cli.balsa("restore", place.toString(), "--at", other.group(1), "--rdb", dump.toString())
+                : said;
+    }
+
+    private void assertWhole(Path place, Instant at, Transfers transfers) throws IOException {
+        String said = restore(place, at);
+        Matcher moment = MOMENT.matcher(said);
+        assertThat(moment.find()).as(said).isTrue();
+        try (RedisServer redis = RedisServer.start(directory.resolve("loaded"))) {
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+                try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
+                    return !socket.call("DBSIZE").startsWith("-");
+                }
+            });
+            try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
+                assertThat(transfers.verify(socket, Instant.parse(moment.group(1)).toEpochMilli())).as(said).isEmpty();
+            }
+        }
+    }
+}

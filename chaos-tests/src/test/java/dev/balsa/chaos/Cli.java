@@ -1,0 +1,54 @@
+package dev.balsa.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.chaos.cluster.JavaCommand;
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.node.cli.Balsa;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Commands of the command line. Functions. */
+final class Cli {
+    private Cli() {}
+
+    /** Runs one here and returns what it printed. */
+    static String balsa(String... words) {
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        int _ = Balsa.commandLine().setOut(out).setErr(out).execute(words);
+        return said.toString();
+    }
+
+    /** Has {@code balsa cluster …} succeed, asking a node that is up; returns what it printed. */
+    static String cluster(NodeProcess asked, String... words) {
+        StringWriter said = new StringWriter();
+        List<String> line = new ArrayList<>(List.of("cluster"));
+        line.addAll(List.of(words));
+        line.addAll(List.of("--addr", asked.ports().clusterAddress()));
+        await().atMost(Until.PATIENCE).untilAsserted(() -> {
+            said.getBuffer().setLength(0);
+            PrintWriter out = new PrintWriter(said, true);
+            int status = Balsa.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));
+            assertThat(status).as(said.toString()).isZero();
+        });
+        return said.toString();
+    }
+
+    /**
+     * Starts one as a process, which can be killed.
+     *
+     * @param log what it prints is added there
+     */
+    static Process start(Path log, List<String> jvmOptions, String... words) throws IOException {
+        List<String> command = JavaCommand.balsa(jvmOptions);
+        command.addAll(List.of(words));
+        return new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+    }
+}

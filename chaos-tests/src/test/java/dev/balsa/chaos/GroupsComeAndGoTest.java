@@ -1,0 +1,61 @@
+package dev.balsa.chaos;
+
+import static dev.balsa.chaos.Until.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.workload.AcknowledgedWrites;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster goes from one group to three and back to two, and nodes die meanwhile: while clients write. */
+class GroupsComeAndGoTest {
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    @Test
+    void the_number_of_groups_changes_while_leaders_die_and_nothing_is_lost() throws Exception {
+        try (TestCluster cluster = TestCluster.create(directory, 3, 1);
+                AcknowledgedWrites writes =
+                        new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            writes.start();
+            Until.acknowledged(writes, 500);
+            assertThat(Cli.balsa("cluster", "groups", "0", "--addr", cluster.node(1).ports().clusterAddress()))
+                    .contains("a cluster has 1 to 64 groups, not 0");
+            for (int count : new int[] {3, 2}) {
+                groups(cluster, count, 0);
+                // Whoever leads the first group was about to do it.
+                NodeProcess leader = Until.oneLeads(cluster);
+                leader.kill();
+                Until.acknowledged(writes, 200);
+                leader.start();
+                Until.allServe(cluster);
+                groups(cluster, count, 60);
+            }
+            // Each node knows its groups by itself; its configuration still says one.
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+                node.start();
+                Until.allServe(cluster);
+            }
+            Until.acknowledged(writes, 200);
+            writes.stop();
+            assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
+            for (NodeProcess node : cluster.nodes()) {
+                await().atMost(PATIENCE).until(() -> TestCluster.applied(node).size() == 2);
+            }
+            Until.allAreSame(cluster);
+        }
+    }
+
+    /** @param patience 0: it is wished, and goes on by itself */
+    private static void groups(TestCluster cluster, int count, int patience) {
+        Cli.cluster(cluster.node(1), "groups", Integer.toString(count), "--wait", Integer.toString(patience));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.balsa.chaos;
+
+import static dev.balsa.chaos.Until.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.clients.Tool;
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.workload.AcknowledgedWrites;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What people type who know Redis Cluster: redis-cli looks at it, a replica takes over, a dead node is forgotten. */
+class RedisToolsTest {
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    @Test
+    void redis_cli_checks_and_changes_a_cluster_whose_slots_move_and_nothing_is_lost() throws Exception {
+        Tool.require("redis-cli");
+        try (TestCluster cluster = TestCluster.create(directory, 3, 2);
+                AcknowledgedWrites writes =
+                        new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 3 + 1).ports())) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            writes.start();
+            Until.acknowledged(writes, 200);
+            Cli.cluster(cluster.node(1), "move", "0-4000", "--to", "1");
+            awaitGoodCheck(cluster.node(1));
+            NodeProcess replica = await().atMost(PATIENCE).until(() -> failedOver(cluster), Objects::nonNull);
+            await().atMost(PATIENCE).until(() -> ask(replica, "CLUSTER", "NODES").contains("myself,master"));
+            NodeProcess dead = cluster.node(replica.number() % 3 + 1);
+            String id = ask(dead, "CLUSTER", "MYID").substring(1);
+            assertThat(ask(replica, "CLUSTER", "FORGET", id)).contains("balsa cluster drain");
+            dead.kill();
+            Until.acknowledged(writes, 200);
+            for (NodeProcess node : cluster.nodes()) {
+                if (node != dead) {
+                    await().atMost(PATIENCE).until(() -> ask(node, "CLUSTER", "FORGET", id), "+OK"::equals);
+                }
+            }
+            awaitGoodCheck(replica);
+            assertThat(ask(replica, "CLUSTER", "NODES")).doesNotContain(id);
+            Until.acknowledged(writes, 200);
+            writes.stop();
+            assertThat(writes.verify(replica.ports())).as(cluster.logs()).isEmpty();
+        }
+    }
+
+    /** Who was a replica and has been told to take over; null: nobody is one now. */
+    private static @Nullable NodeProcess failedOver(TestCluster cluster) {
+        for (NodeProcess node : cluster.nodes()) {
+            if (ask(node, "CLUSTER", "FAILOVER").equals("+OK")) {
+                return node;
+            }
+        }
+        return null;
+    }
+
+    private static String ask(NodeProcess node, String... command) {
+        try (RespSocket socket = node.ports().connectCluster(10_000)) {
+            return socket.call(command);
+        } catch (IOException down) {
+            return down.toString();
+        }
+    }
+
+    /** While leaders change, nodes may disagree for a moment. */
+    private static void awaitGoodCheck(NodeProcess node) {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(redisCli("--cluster", "check", node.ports().clusterAddress()))
+                    .contains("[OK] All nodes agree about slots configuration", "[OK] All 16384 slots covered")
+                    .doesNotContain("[ERR]", "[WARNING]");
+            assertThat(redisCli("--cluster", "info", node.ports().clusterAddress())).contains("[OK]", "16384 slots");
+        });
+    }
+
+    private static String redisCli(String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("redis-cli"));
+        command.addAll(List.of(words));
+        return Tool.run("", command).output();
+    }
+}

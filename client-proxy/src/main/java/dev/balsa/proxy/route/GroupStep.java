@@ -1,0 +1,80 @@
+package dev.balsa.proxy.route;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.SlotMap;
+import io.netty.channel.EventLoop;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/** A command of a front's own to one group: tried again while it is refused, and answered once. Owned by a loop. */
+final class GroupStep implements ReplySink {
+    private final Router router;
+    private final Answer answer;
+
+    /** Hears what became of it. */
+    interface Answer {
+        /** The reply, which may be an error. */
+        void replied(byte[] reply);
+
+        /** It was not executed, and never will be. */
+        void refused(Refusal why);
+
+        /** Nobody knows. */
+        void unknown();
+    }
+
+    private GroupStep(Router router, Answer answer) {
+        this.router = router;
+        this.answer = answer;
+    }
+
+    /** For whom a command runs. */
+    record Client(EventLoop loop, int database, int protocol, long id, long origin) {}
+
+    /** Sends it. */
+    static void send(Router router, Client client, int group, Args args, Answer answer) {
+        CommandEntry entry = router.commands().find(args);
+        if (entry == null) {
+            throw new IllegalStateException("the commands lack " + args.text(0) + ' ' + args.text(1));
+        }
+        Pending step = new Pending().begin(new GroupStep(router, answer), client.loop, entry);
+        step.session(client.database, client.protocol, client.id).origin(client.origin).target(group, SlotMap.NONE);
+        submit(router, step, args);
+    }
+
+    private static void submit(Router router, Pending step, Args args) {
+        Backend backend = router.backendOf(step.group());
+        if (backend == null) {
+            step.notExecuted(new Refusal.NotLeader(""), args);
+        } else {
+            backend.submit(step, args);
+        }
+    }
+
+    @Override
+    public void replied(Pending step, byte[] bytes, int offset, int length) {
+        step.keepReply(bytes, offset, 0);
+        answer.replied(Arrays.copyOfRange(bytes, offset, offset + length));
+    }
+
+    @Override
+    public void refused(Pending step, Refusal why, Args args) {
+        boolean again = !(why instanceof Refusal.Unavailable) && !(why instanceof Refusal.Moving);
+        long delay = again ? router.retry().delayMillis(step, why) : -1;
+        step.keepRefused(why, args);
+        if (delay < 0) {
+            answer.refused(why);
+        } else {
+            var _ = step.loop().schedule(() -> submit(router, step, step.resubmit()), delay, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void unknown(Pending step, String reason) {
+        step.keepUnknown();
+        answer.unknown();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.balsa.proxy.upstream;
+
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.LinkSecret;
+import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.upstream.LinkKey.Lane;
+
+/** What a link says first on a new connection. Used once. */
+final class Greeting {
+    private final RespWriter text = new RespWriter(128);
+    private int replies;
+
+    Greeting(LinkKey key, UpstreamSettings settings, WriteNumbers numbers) {
+        if (key.protocol() == 3) {
+            add("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
+        } else {
+            add("AUTH", LinkSecret.USER, settings.proof());
+        }
+        if (key.database() != 0) {
+            add("SELECT", Integer.toString(key.database()));
+        }
+        add("CLIENT", "SETINFO", "LIB-NAME", FrontWords.LIBRARY);
+        add(key.lane() == Lane.BLOCKING ? new String[] {"CLIENT", "ID"} : new String[] {"PING"});
+        if (numbers.areWanted()) {
+            add(numbers.question());
+        }
+    }
+
+    private void add(String... words) {
+        text.array(words.length);
+        for (String word : words) {
+            text.bulk(word);
+        }
+        replies++;
+    }
+
+    RespWriter text() {
+        return text;
+    }
+
+    /** How many replies come before those of requests. */
+    int replies() {
+        return replies;
+    }
+}

@@ -1,0 +1,99 @@
+import { h } from '../lib/preact.module.js';
+import { bytes, clock, span } from '../format.js';
+import { Live, Problem, Section, Sure, Table } from '../parts.js';
+import { RespError, plain } from '../resp.js';
+import { call, everywhere, session } from '../session.js';
+
+const SHOWN_MAX = 50;
+
+/**
+ * @typedef {{node: import('../session.js').Node, place: string, 'log-millis': number, copying: number, trouble: string,
+ *   backups: [string, number, number][]}} Kept backups: id, moment and bytes of each, the newest first
+ */
+
+/** The backups that the cluster keeps by itself, and how to get them back. */
+export class Backups extends Live {
+  every = 5000;
+  /** @type {{kept?: Kept, settings?: Record<string, string>, error?: Error}} kept: by the node whose turn it is */
+  state = {};
+
+  async load() {
+    const [said, settings] = await Promise.all([everywhere('BALSA', 'BACKUPS', SHOWN_MAX),
+      call('CONFIG', 'GET', 'backup-*').then(plain, () => ({}))]);
+    const refused = said.find(({ reply }) => reply instanceof RespError && reply.code === 'NOPERM');
+    if (refused !== undefined) {
+      throw refused.reply;
+    }
+    const kept = said.filter(({ reply }) => !(reply instanceof Error)).map(({ node, reply }) => ({ node, ...plain(reply) }));
+    return { kept: kept.find((one) => one.place !== ''), settings };
+  }
+
+  now = async () => {
+    const node = /** @type {Kept} */ (this.state.kept).node;
+    await call(...(session.nodes.length > 1 ? ['BALSA', 'AT', node.id] : []), 'BALSA', 'BACKUP').catch((error) => this.setState({ error }));
+    await this.refresh();
+  };
+
+  render() {
+    const { kept, settings, error } = this.state;
+    return h('div', {}, h(Problem, { error }), settings === undefined ? null
+      : kept !== undefined ? [this.#backups(kept, settings), restoring(kept)]
+      : settings['backup-to'] ? h(Section, { title: 'Backups' }, h('p', { role: 'status' }, `No node keeps them in ${settings['backup-to']} yet.`))
+      : none());
+  }
+
+  /** @param {Kept} kept @param {Record<string, string>} settings */
+  #backups(kept, settings) {
+    const newest = kept.backups[0];
+    const log = settings['backup-log'] !== 'no';
+    return h(Section, {
+      title: 'Backups', aside: this.props.changes ? h(Sure, { name: 'Back up now', onSure: this.now }) : null,
+    }, kept.trouble ? h('p', { class: 'problem', role: 'alert' }, `✕ Nothing could be written to ${kept.place}: ${kept.trouble}`) : null,
+    h('dl', { class: 'figures' },
+      figure(newest === undefined ? 'none yet' : ago(newest[1]), `newest backup; a new one each ${settings['backup-every']}`),
+      log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'newest change that is kept')
+        : figure('not kept', 'changes in between: backup-log is no'),
+      figure(settings['backup-for'] || 'for ever', 'backups are kept')),
+    h('p', { class: 'later', role: 'status' }, `${kept.copying ? 'One is being written now' : 'They are written'} by ${kept.node.name} to ${kept.place}.`),
+    h(Table, {
+      label: 'Backups', empty: 'There is none yet.',
+      columns: [{ name: 'moment' }, { name: 'size', number: true }, { name: 'id' }],
+      rows: kept.backups.map(([id, millis, size]) => ({ key: id, cells: [clock(millis), bytes(size), h('code', {}, id)] })),
+    }));
+  }
+}
+
+/** @param {string} value @param {string} label */
+function figure(value, label) {
+  return h('div', {}, h('dt', {}, label), h('dd', {}, value));
+}
+
+/** @param {number} millis since 1970 */
+function ago(millis) {
+  return `${span(Math.max(0, Math.round((Date.now() - millis) / 1000)))} ago`;
+}
+
+/** Lines for a shell. @param {Kept} kept */
+function restoring(kept) {
+  const place = /^[\w/:.@-]+$/.test(kept.place) ? kept.place : `'${kept.place.replaceAll('\'', '\'\\\'\'')}'`;
+  const moment = new Date(kept.backups[0]?.[1] ?? Date.now()).toISOString().replace(/\.\d+/, '');
+  return h(Section, { title: 'How to restore' }, h('dl', { class: 'recipes' },
+    recipe('What a command deleted', `balsa restore ${place} --before FLUSHALL --into HOST:PORT --missing-only`),
+    recipe('A moment, as a file for redis-server', `balsa restore ${place} --at ${moment} --rdb then.rdb`),
+    recipe('Everything, into an empty cluster', `balsa restore ${place} --into HOST:PORT`),
+    recipe('Whether the newest can be read', `balsa backup verify ${place}`)));
+}
+
+function none() {
+  return h(Section, { title: 'Backups' }, h('p', {}, 'The cluster keeps no backups: what FLUSHALL or a program deletes is gone.'),
+    h('dl', { class: 'recipes' },
+      recipe('Keep them from now on, and each change behind them', 'CONFIG SET backup-to /backups/prod'),
+      recipe('After the next start, too', 'CONFIG REWRITE'),
+      recipe('Or one, now, from a shell', 'balsa backup now /backups/prod')),
+    h('p', { class: 'quiet' }, 'It is a folder that every node has at the same path, or s3://bucket/name.'));
+}
+
+/** @param {string} what @param {string} command */
+function recipe(what, command) {
+  return [h('dt', {}, what), h('dd', {}, h('code', {}, command))];
+}

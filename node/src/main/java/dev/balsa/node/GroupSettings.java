@@ -1,0 +1,150 @@
+package dev.balsa.node;
+
+import dev.balsa.node.engine.KeyEventSink;
+import dev.balsa.node.engine.shared.ScriptLimits;
+import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.replication.EvictionSettings;
+import dev.balsa.node.replication.GroupEnvironment;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.node.replication.MessageSink;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.Kind;
+import dev.balsa.proxy.config.Settings;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the slot groups ask of this node: much of it changes with CONFIG SET, and counts at once. Thread-safe. */
+final class GroupSettings implements GroupEnvironment {
+    /** Of {@code list-max-listpack-size}: what is less means the same. */
+    private static final int LIST_SIZE_LEAST = -5;
+    /** What a node without keys is taken to need. */
+    private static final long EMPTY_BYTES = 1024;
+
+    private final NodeView.Identity identity;
+    private final List<HostedGroup> groups;
+    private final KeyspaceNotifications notifications;
+    private volatile long maxMemoryBytes;
+    private volatile boolean syncEachBatch = true;
+    private volatile long snapshotLogBytes;
+    private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
+    private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
+    private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
+    private volatile long busyReplyMillis;
+
+    /** @param groups of this node; they come and go */
+    GroupSettings(Settings settings, NodeView.Identity identity, List<HostedGroup> groups,
+            KeyspaceNotifications notifications) {
+        this.identity = identity;
+        this.groups = groups;
+        this.notifications = notifications;
+        settings.onChange("busy-reply-threshold", value -> {
+            busyReplyMillis = Long.parseLong(value);
+            return null;
+        });
+        settings.onChange("appendfsync", value -> {
+            syncEachBatch = value.equals("always");
+            return null;
+        });
+        settings.onChange("snapshot-log-bytes", value -> {
+            snapshotLogBytes = Long.parseLong(value);
+            return null;
+        });
+        settings.onChange("maxmemory", value -> {
+            maxMemoryBytes = Long.parseLong(value);
+            groups.forEach(HostedGroup::evictionChanged);
+            return null;
+        });
+        followShared(settings);
+    }
+
+    /** What a leader has every replica know. */
+    private void followShared(Settings settings) {
+        for (String name : EvictionSettings.DIRECTIVES) {
+            settings.onChange(name, value -> {
+                eviction = eviction.with(name, value);
+                groups.forEach(HostedGroup::evictionChanged);
+                return null;
+            });
+        }
+        for (String name : EncodingLimits.DIRECTIVES) {
+            settings.onChange(name, value -> {
+                encodingLimits = encodingLimits.with(name, Math.max(LIST_SIZE_LEAST, Kind.toInt(value)));
+                groups.forEach(HostedGroup::shareSettings);
+                return null;
+            });
+        }
+        for (String name : ScriptLimits.DIRECTIVES) {
+            settings.onChange(name, value -> {
+                scriptLimits = scriptLimits.with(name, Long.parseLong(value));
+                groups.forEach(HostedGroup::shareSettings);
+                return null;
+            });
+        }
+    }
+
+    /** Whether an entry is on the disk before it counts as written. */
+    boolean syncsEachBatch() {
+        return syncEachBatch;
+    }
+
+    /** How long the log may become until a snapshot is written. */
+    long snapshotLogBytes() {
+        return snapshotLogBytes;
+    }
+
+    @Override
+    public KeyEventSink keyEvents() {
+        return notifications;
+    }
+
+    @Override
+    public LongSupplier wallMillis() {
+        return System::currentTimeMillis;
+    }
+
+    @Override
+    public String clusterAddress(@Nullable String raftAddress) {
+        ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
+        return node == null ? "" : node.clusterAddress();
+    }
+
+    @Override
+    public long overMemoryBytes() {
+        long max = maxMemoryBytes;
+        if (max == 0) {
+            return 0;
+        }
+        // Without keys, too: maxmemory 1 refuses every write.
+        long needed = EMPTY_BYTES;
+        for (HostedGroup group : groups) {
+            needed += group.neededBytes();
+        }
+        return needed - max;
+    }
+
+    @Override
+    public EvictionSettings eviction() {
+        return eviction;
+    }
+
+    @Override
+    public EncodingLimits encodingLimits() {
+        return encodingLimits;
+    }
+
+    @Override
+    public ScriptLimits scriptLimits() {
+        return scriptLimits;
+    }
+
+    @Override
+    public long busyReplyMillis() {
+        return busyReplyMillis;
+    }
+
+    @Override
+    public MessageSink messages() {
+        return notifications;
+    }
+}

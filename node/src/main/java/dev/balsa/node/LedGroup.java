@@ -1,0 +1,79 @@
+package dev.balsa.node;
+
+import dev.balsa.node.cluster.LeaderSpread;
+import dev.balsa.node.cluster.PreferredLeaders;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.raft.GroupStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A group for {@link LeaderSpread}. Only its leader asks for more than who leads. */
+record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Wishes> wishes) implements LeaderSpread.Led {
+    @Override
+    public String preferred() {
+        ClusterMap map = identity.map();
+        ClusterMap.Group row = map.group(group.spec().id());
+        if (row == null || !isLeader()) {
+            return "";
+        }
+        String first = address(map.node(PreferredLeaders.of(map, row, wishes.get())));
+        if (!hasToLeave()) {
+            // With one group there is nothing to spread.
+            boolean spreads = map.groups().size() > 1 && wishes.get().balance() != Wishes.Balance.OFF;
+            return spreads || isWished() ? first : "";
+        }
+        String next = group.successor(first::equals);
+        next = next != null ? next : group.successor(address -> mayLead(row, address));
+        return next == null ? "" : next;
+    }
+
+    private String address(ClusterMap.@Nullable Node node) {
+        return node == null || node.id().equals(identity.nodeId()) ? "" : node.raftAddress();
+    }
+
+    /** It is to lead nothing, or is no longer to have this group. */
+    private boolean hasToLeave() {
+        ClusterMap.Group row = identity.map().group(group.spec().id());
+        return wishes.get().drained().contains(identity.nodeId())
+                || row != null && !row.members().contains(identity.nodeId());
+    }
+
+    private boolean mayLead(ClusterMap.Group row, String raftAddress) {
+        ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
+        return node != null && row.members().contains(node.id()) && !wishes.get().drained().contains(node.id());
+    }
+
+    @Override
+    public boolean isWished() {
+        return hasToLeave() || wishes.get().leaders().containsKey(group.spec().id())
+                || wishes.get().balance() == Wishes.Balance.NOW && identity.map().groups().size() > 1;
+    }
+
+    @Override
+    public String name() {
+        return group.slots().name();
+    }
+
+    @Override
+    public boolean isLeader() {
+        return group.raft().leadership().isLeader();
+    }
+
+    @Override
+    public GroupStatus status() {
+        return group.raft().status();
+    }
+
+    @Override
+    public boolean savesSnapshot() {
+        return group.saved().view().runningSinceMillis() != 0;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(String raftAddress) {
+        return group.handOver(raftAddress);
+    }
+}

@@ -1,0 +1,130 @@
+package dev.balsa.node.backup;
+
+import dev.balsa.node.cli.error.Failure;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.proxy.config.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps backups as the directives say, on the one node of the cluster whose turn it is. Thread-safe by its lock. */
+public final class BackupDuty implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupDuty.class);
+    private static final List<String> DIRECTIVES =
+            List.of("backup-to", "backup-every", "backup-for", "backup-log", "backup-key-file");
+    private static final Duration AGAIN = Duration.ofMinutes(1);
+
+    private final Origin origin;
+    private final BooleanSupplier turn;
+    private final Path spool;
+    private final Map<String, String> wanted = new HashMap<>();
+    private Map<String, String> done = Map.of();
+    private volatile boolean standby;
+    private @Nullable Thread thread;
+    private volatile @Nullable Keeper keeper;
+    private volatile Keeper.Figures without = Keeper.Figures.NONE;
+
+    /**
+     * @param turn whether it is this node's turn
+     * @param spool where changes wait while the place for backups takes none
+     */
+    public BackupDuty(Settings settings, Origin origin, BooleanSupplier turn, Path spool) {
+        this.origin = origin;
+        this.turn = turn;
+        this.spool = spool;
+        for (String name : DIRECTIVES) {
+            settings.onChange(name, value -> {
+                want(name, value);
+                return null;
+            });
+        }
+        settings.onChange("backup-standby", value -> {
+            standby = value.equals("yes");
+            return null;
+        });
+    }
+
+    private synchronized void want(String name, String value) {
+        wanted.put(name, value);
+    }
+
+    /** Begins or ends, if need be. Called each second. */
+    public synchronized void look() {
+        Map<String, String> now = turn.getAsBoolean() && !wanted.getOrDefault("backup-to", "").isEmpty()
+                ? Map.copyOf(wanted) : Map.of();
+        origin.standBy(standby && !wanted.getOrDefault("backup-to", "").isEmpty()
+                && wanted.getOrDefault("backup-log", "").equals("yes"));
+        if (!now.equals(done)) {
+            close();
+            done = now;
+            if (!now.isEmpty()) {
+                thread = Thread.ofPlatform().daemon().name("balsa-backups").start(() -> keep(now));
+            }
+        }
+    }
+
+    private void keep(Map<String, String> plan) {
+        String place = plan.getOrDefault("backup-to", "");
+        String keep = plan.getOrDefault("backup-for", "");
+        LOG.info("keeps backups in {}", place);
+        try {
+            while (true) {
+                try {
+                    Archive archive = new Archive(Stores.at(place, plan.getOrDefault("backup-key-file", "")));
+                    Keeper now = new Keeper(origin, archive,
+                            new Keeper.Plan(Times.of(plan.getOrDefault("backup-every", "")),
+                                    keep.isEmpty() ? null : Times.of(keep),
+                                    plan.getOrDefault("backup-log", "").equals("yes"), spool),
+                            line -> LOG.info("backups: {}", line));
+                    tell(now, Keeper.Figures.NONE);
+                    now.run();
+                } catch (IOException | UserError e) {
+                    String why = String.valueOf(e instanceof IOException io ? Failure.reason(io) : e.getMessage());
+                    LOG.warn("no backups are kept, and it is tried again in a minute: {}", why);
+                    tell(null, new Keeper.Figures(place, List.of(), 0, false, why));
+                }
+                Thread.sleep(AGAIN);
+            }
+        } catch (InterruptedException e) {
+            LOG.info("keeps backups in {} no longer", place);
+        }
+    }
+
+    /** Who was told to end has nothing to say any more. */
+    private synchronized void tell(@Nullable Keeper now, Keeper.Figures otherwise) {
+        if (thread == Thread.currentThread()) {
+            keeper = now;
+            without = otherwise;
+        }
+    }
+
+    /** How it goes. */
+    public Keeper.Figures figures() {
+        Keeper now = keeper;
+        return now == null ? without : now.figures();
+    }
+
+    /** Has a backup begin at once. False: one is being written, or this node keeps none. */
+    public boolean copyNow() {
+        Keeper now = keeper;
+        return now != null && now.copyNow();
+    }
+
+    @Override
+    public synchronized void close() {
+        Thread running = thread;
+        if (running != null) {
+            running.interrupt();
+            thread = null;
+            keeper = null;
+            without = Keeper.Figures.NONE;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.balsa.node.backup;
+
+import dev.balsa.node.cli.error.Failure;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.migrate.SourceAddress;
+import dev.balsa.node.migrate.SourceLink;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.LongConsumer;
+
+/** A node that is reached by its port for clients. It is followed as a Redis would follow it. Immutable. */
+public record NodeOrigin(SourceAddress address, Access access) implements Origin {
+    private static final String THE_SOURCE = "the source";
+
+    private SourceLink open() throws IOException {
+        try {
+            return greeted();
+        } catch (UserError e) {
+            throw new UserError(named(e));
+        } catch (IOException e) {
+            throw new IOException(named(e), e);
+        }
+    }
+
+    /** Who speaks to a node has not said which. */
+    private String named(Exception e) {
+        String what = e instanceof IOException io ? Failure.reason(io) : String.valueOf(e.getMessage());
+        return what.startsWith(THE_SOURCE) ? address + what.substring(THE_SOURCE.length())
+                : what.startsWith(address.toString()) ? what : address + ": " + what;
+    }
+
+    private SourceLink greeted() throws IOException {
+        SourceLink link = new SourceLink(address, access);
+        try {
+            link.tell("REPLCONF", "balsa-keeps", "1");
+            return link;
+        } catch (UserError e) {
+            link.close();
+            throw String.valueOf(e.getMessage()).contains("Unrecognized")
+                    ? new UserError(address + " is no Balsa, or an older one, of which no backup can be taken") : e;
+        } catch (IOException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public Copy copy() throws IOException {
+        SourceLink link = open();
+        try {
+            link.tell("REPLCONF", "rdb-only", "1");
+            return new Followed(link, link.follow("", 0));
+        } catch (IOException | RuntimeException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public Changes changes(String stream, long from) throws IOException {
+        SourceLink link = open();
+        try {
+            return new Followed(link, link.follow(stream, from));
+        } catch (IOException | RuntimeException e) {
+            link.close();
+            throw e;
+        }
+    }
+
+    private record Followed(SourceLink link, SourceLink.Answer answer) implements Copy, Changes {
+        @Override
+        public String stream() {
+            return answer.id();
+        }
+
+        @Override
+        public long from() {
+            return answer.offset();
+        }
+
+        @Override
+        public void data(OutputStream into, LongConsumer progress) throws IOException {
+            link.copy(into, progress);
+        }
+
+        @Override
+        public byte[] changes() throws IOException {
+            return link.rest();
+        }
+
+        @Override
+        public int read(byte[] into) throws IOException {
+            return link.read(into);
+        }
+
+        @Override
+        public void heard(long place) throws IOException {
+            link.acknowledge(place);
+        }
+
+        @Override
+        public void close() {
+            link.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address.toString();
+    }
+}

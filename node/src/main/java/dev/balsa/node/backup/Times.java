@@ -1,0 +1,28 @@
+package dev.balsa.node.backup;
+
+import dev.balsa.node.cli.error.UserError;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Lengths of time as people write them: {@code 30m}, {@code 12h}, {@code 7d}. Functions. */
+public final class Times {
+    private static final Pattern TIME = Pattern.compile("([0-9]{1,6})([smhd])");
+
+    private Times() {}
+
+    /** @throws UserError if it is none */
+    public static Duration of(String text) {
+        Matcher parts = TIME.matcher(text);
+        if (!parts.matches() || Long.parseLong(parts.group(1)) == 0) {
+            throw new UserError("'" + text + "' is no length of time: use 30m, 12h or 7d");
+        }
+        long number = Long.parseLong(parts.group(1));
+        return switch (parts.group(2)) {
+            case "s" -> Duration.ofSeconds(number);
+            case "m" -> Duration.ofMinutes(number);
+            case "h" -> Duration.ofHours(number);
+            default -> Duration.ofDays(number);
+        };
+    }
+}

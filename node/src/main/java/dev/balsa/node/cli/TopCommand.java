@@ -1,0 +1,48 @@
+package dev.balsa.node.cli;
+
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.Screen;
+import dev.balsa.node.cli.remote.TopTable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa top}: a cluster at work. */
+@Command(
+        name = "top",
+        sortOptions = false,
+        description = "Shows a cluster at work: requests, memory by how names of keys begin, what was slow, what "
+                + "happened.",
+        footer = {
+            "",
+            "On a terminal it goes on until Ctrl-C. The console in the browser shows the same and more.",
+            "",
+            "Examples:",
+            "  balsa top",
+            "  balsa top --addr 10.0.0.1:6379 --every 10",
+            "  balsa top --times 1 > now.txt"
+        })
+final class TopCommand extends Subcommand implements Callable<Integer> {
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Option(names = "--every", defaultValue = "2", paramLabel = "SECONDS",
+            description = "How long each picture stays (default ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(names = "--times", defaultValue = "0", paramLabel = "NUMBER", description = "How many pictures; 0: no end.")
+    private int times;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Access access = cluster.access();
+        Screen screen = new Screen(spec.commandLine().getOut());
+        screen.watch(Math.max(1, seconds), Math.max(0, times),
+                () -> TopTable.of(cluster.again(access, TopTable.QUESTIONS), screen.columns()));
+        return 0;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.balsa.node.cli.cluster;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.GroupCount;
+import dev.balsa.node.cli.remote.ReplicaCount;
+import dev.balsa.node.cli.remote.SlotOrders;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa cluster}: for those who look after one. */
+@Command(
+        name = "cluster",
+        description = "For those who look after a cluster.",
+        subcommands = {MayStopCommand.class, DrainCommand.class, LeadCommand.class, RemoveNodeCommand.class,
+                ReplaceCommand.class, ReplicasCommand.class, BalanceCommand.class, GroupsCommand.class})
+public final class ClusterCommand extends Subcommand implements Runnable {
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "what about it? For example: balsa cluster may-stop 2");
+    }
+
+    @Command(
+            name = "move",
+            sortOptions = false,
+            mixinStandardHelpOptions = false,
+            description = "Moves slots to another group while clients work: step by step, each with a pause of"
+                    + " milliseconds for the clients of its slots.",
+            footer = {
+                "",
+                "It goes on by itself, whoever leads the groups. 'balsa cluster cancel' ends it; the same command with",
+                "the former group brings the slots back.",
+                "",
+                "Examples:",
+                "  balsa cluster move 0-1000 --to 2 --wait 600",
+                "  balsa cluster move 42,100-200 --to 0 --dry-run --addr db1:6379"
+            })
+    int move(
+            @Parameters(paramLabel = "SLOTS", description = "Like 0-100,200.") String slots,
+            @Option(names = "--to", required = true, paramLabel = "GROUP",
+                    description = "Its number in 'balsa status'.") int target,
+            @Option(names = "--wait", paramLabel = "SECONDS",
+                    description = "Waits at most so long until they have moved.") int patience,
+            @Option(names = "--dry-run", description = "Only says what would move.") boolean dryRun,
+            @Mixin AnyNode cluster)
+            throws IOException, InterruptedException {
+        BitSet wished = parse(slots);
+        SlotOrders orders = orders(cluster);
+        PrintWriter out = spec.commandLine().getOut();
+        if (dryRun) {
+            List<String> plan = orders.plan(wished, target);
+            (plan.isEmpty() ? List.of("nothing: group " + target + " has them") : plan).forEach(out::println);
+            out.flush();
+            return 0;
+        }
+        Access access = cluster.access();
+        new GroupCount(() -> cluster.report(access), access).requireCalm();
+        ReplicaCount.requireAll(cluster.report(access), "slots move");
+        int count = orders.give(wished, target);
+        out.println(count == 0 ? "nothing to do: group " + target + " has them"
+                : count + " slots are on their way to group " + target + "; 'balsa cluster cancel' ends that");
+        out.flush();
+        if (count > 0 && patience > 0) {
+            awaitMoved(orders, patience, out);
+        }
+        return 0;
+    }
+
+    @Command(name = "cancel", description = "Ends all moves of slots, and a change of the number of"
+            + " groups; what has moved stays where it is.")
+    int cancel(@Mixin AnyNode cluster) throws IOException, InterruptedException {
+        Access access = cluster.access();
+        new GroupCount(() -> cluster.report(access), access).cancel();
+        orders(cluster).cancel();
+        spec.commandLine().getOut().println("no more slots will move");
+        spec.commandLine().getOut().flush();
+        return 0;
+    }
+
+    private static BitSet parse(String slots) {
+        try {
+            return Slots.parse(slots);
+        } catch (IllegalArgumentException e) {
+            throw new UserError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static SlotOrders orders(AnyNode cluster) {
+        Access access = cluster.access();
+        return new SlotOrders(() -> cluster.report(access), access);
+    }
+
+    private static void awaitMoved(SlotOrders orders, int patience, PrintWriter out)
+            throws IOException, InterruptedException {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        boolean moved = orders.await(until, left -> {
+            out.println(left == 0 ? "all have arrived; clients are told" : left + " slots are left");
+            out.flush();
+        });
+        if (!moved) {
+            throw new UserError("after " + patience + " s it is still under way; it goes on by itself");
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.balsa.node.cli.cluster;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.MapChange;
+import dev.balsa.node.cli.remote.Patience;
+import dev.balsa.node.cli.remote.ReplicaCount;
+import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa cluster remove}: a node that is dead, or no longer wanted. */
+@Command(
+        name = "remove",
+        sortOptions = false,
+        description = "Takes a node out of the cluster, dead or alive. Who lives hands over what it leads, serves until"
+                + " the others go on without it, and stops.",
+        footer = {
+            "",
+            "To replace a node, start the new one first: balsa node --join HOST:PORT. The old one is then removed when",
+            "the new one has all data. Exit status: 0, or 1 with the reason; then nothing has changed.",
+            "",
+            "Examples:",
+            "  balsa cluster remove 3                              as 'balsa status' numbers the nodes",
+            "  balsa cluster remove db3 --wait 600 --addr db1:6379"
+        })
+final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
+    private static final int LOOK_MILLIS = 500;
+
+    @Parameters(paramLabel = "NODE", description = "Its number in 'balsa status', its host, host:port, or id.")
+    @SuppressWarnings("NullAway.Init")
+    private String name;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Waits at most so long until it can be removed, and all groups go on without it.")
+    private int patience;
+
+    @Option(names = "--dry-run", description = "Only says whether it could be done.")
+    private boolean dryRun;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Access access = cluster.access();
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        ClusterReport report = cluster.report(access);
+        ClusterMap.Node node = report.node(name);
+        String objection = objection(report, node);
+        while (objection != null && System.nanoTime() - until < 0) {
+            Thread.sleep(LOOK_MILLIS);
+            report = cluster.report(access);
+            objection = objection(report, node);
+        }
+        if (objection != null) {
+            throw new UserError(Standing.name(report, node.id()) + " cannot be removed now: " + objection);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        String what = Standing.name(report, node.id()) + " (" + node.clusterAddress() + ")";
+        if (dryRun) {
+            out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would be left");
+            out.flush();
+            return 0;
+        }
+        Wishes.Spread spread = ReplicaCount.wished(report);
+        Map<String, String> zones = ReplicaCount.zones(report);
+        ClusterMap map = new MapChange(() -> cluster.report(access), access)
+                .apply(now -> Placement.left(now, node.id(), spread, zones));
+        out.println(what + " is removed from the map, which has " + map.nodes().size() + " nodes now. To take it back,"
+                + " start it with an empty directory and 'join'");
+        out.flush();
+        if (patience > 0) {
+            awaitGone(() -> cluster.again(access, List.of()), node, until, patience);
+        }
+        return 0;
+    }
+
+    private static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
+        if (report.map().nodes().size() == 1) {
+            throw new UserError("it is the only node: stop it instead");
+        }
+        return Standing.objection(report, node);
+    }
+
+    /** Waits until all groups go on without it. */
+    static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int patience)
+            throws InterruptedException {
+        if (!Patience.until(until, () -> !reports.get().counts(node))) {
+            throw new UserError("after " + patience + " s some group still counts it; they go on by themselves, see"
+                    + " 'balsa status'");
+        }
+    }
+}

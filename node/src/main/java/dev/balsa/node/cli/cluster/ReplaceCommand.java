@@ -1,0 +1,116 @@
+package dev.balsa.node.cli.cluster;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.MapChange;
+import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa cluster replace}: another machine for a node, dead or alive. */
+@Command(
+        name = "replace",
+        sortOptions = false,
+        description = "Puts a node in the place of another one, dead or alive. The old one leaves when the new one has"
+                + " all data, and then stops.",
+        footer = {
+            "",
+            "The new one is started with 'balsa node --join HOST:PORT', before this or while it waits. To take the old",
+            "one back, start it with an empty directory and 'join', and replace again.",
+            "",
+            "Examples:",
+            "  balsa cluster replace db3 db4 --wait 600 --addr db1:6379",
+            "  balsa cluster replace 3 4 --dry-run                 as 'balsa status' numbers the nodes"
+        })
+final class ReplaceCommand extends Subcommand implements Callable<Integer> {
+    private static final int LOOK_MILLIS = 500;
+
+    @Parameters(index = "0", paramLabel = "OLD",
+            description = "Its number in 'balsa status', its host, host:port, or id.")
+    @SuppressWarnings("NullAway.Init")
+    private String old;
+
+    @Parameters(index = "1", paramLabel = "NEW", description = "The same of who takes its place.")
+    @SuppressWarnings("NullAway.Init")
+    private String successor;
+
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Waits at most so long until the new one has joined, and the old one has left.")
+    private int patience;
+
+    @Option(names = "--dry-run", description = "Only says what would happen.")
+    private boolean dryRun;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Access access = cluster.access();
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        ClusterReport report = cluster.again(access, List.of());
+        ClusterMap.Node leaving = report.node(old);
+        Optional<ClusterMap.Node> coming = coming(report);
+        if (coming.isEmpty() && !dryRun && patience > 0) {
+            say(successor + " is not there yet: start it with 'balsa node --join " + join(report, leaving) + "'");
+        }
+        while (coming.isEmpty() && !dryRun && System.nanoTime() - until < 0) {
+            Thread.sleep(LOOK_MILLIS);
+            report = cluster.again(access, List.of());
+            coming = coming(report);
+        }
+        ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or does not"
+                + " answer. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
+                + "', and say this again; nothing has changed"));
+        String names = Standing.name(report, leaving.id()) + " (" + leaving.clusterAddress() + ") ";
+        String place = Standing.name(report, next.id()) + " (" + next.clusterAddress() + ")";
+        if (next.equals(leaving)) {
+            throw new UserError(old + " and " + successor + " are the same node");
+        }
+        if (dryRun) {
+            say(names + "would leave when " + place + " has all data; " + (report.map().nodes().size() - 1)
+                    + " nodes would be left");
+            return 0;
+        }
+        var _ = new MapChange(() -> cluster.again(access, List.of()), access)
+                .apply(map -> Placement.replaced(map, leaving.id(), next.id()));
+        say(names + "leaves when " + place + " has all data. To take it back, start it with an empty directory and"
+                + " 'join'");
+        if (patience > 0) {
+            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, patience);
+            say("it has left");
+        }
+        return 0;
+    }
+
+    /** Who is to come, once it is there and answers. */
+    private Optional<ClusterMap.Node> coming(ClusterReport report) {
+        try {
+            ClusterMap.Node node = report.node(successor);
+            return report.answers().stream()
+                    .filter(answer -> answer.report() != null && answer.node().equals(node))
+                    .map(ClusterReport.Answer::node).findFirst();
+        } catch (UserError unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Somebody who stays. */
+    private static String join(ClusterReport report, ClusterMap.Node leaving) {
+        return report.map().nodes().stream().filter(node -> !node.equals(leaving)).findFirst().orElse(leaving)
+                .clusterAddress();
+    }
+}

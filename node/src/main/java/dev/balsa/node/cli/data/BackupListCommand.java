@@ -1,0 +1,30 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.Archive;
+import dev.balsa.node.backup.Backup;
+import dev.balsa.node.cli.parts.Subcommand;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code balsa backup list}. */
+@Command(name = "list", description = "Lists backups, and from when to when any second can be restored.")
+final class BackupListCommand extends Subcommand implements Callable<Integer> {
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private BackupPlace place;
+
+    @Override
+    public Integer call() throws IOException {
+        Archive archive = place.archive();
+        for (Backup backup : archive.someBackups()) {
+            Instant end = archive.logEnd(backup);
+            say(String.format(Locale.ROOT, "%s  %s  %10s%s", backup.id(), backup.moment(), Length.size(backup.bytes()),
+                    end.equals(backup.moment()) ? "" : "  and any second up to " + end));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.Archive;
+import dev.balsa.node.backup.Backup;
+import dev.balsa.node.backup.BackupRun;
+import dev.balsa.node.cli.parts.Subcommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa backup now}. */
+@Command(name = "now", description = "Copies everything as it is at one moment. Writes go on.")
+final class BackupNowCommand extends Subcommand implements Callable<Integer> {
+    private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private BackupPlace place;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private BackupOrigin origin;
+
+    @Option(names = "--keep", paramLabel = "TIME", converter = Length.class,
+            description = "Then deletes what is not needed for any moment since then: 7d, 12h.")
+    private @Nullable Duration keep;
+
+    private long toldNanos = System.nanoTime();
+
+    @Override
+    public Integer call() throws IOException {
+        quiet();
+        Archive archive = place.archive();
+        Backup backup = BackupRun.run(origin.origin(), archive, this::tell);
+        say("backup " + backup.id() + ": the state of " + backup.moment() + ", " + Length.size(backup.bytes()));
+        int gone = keep == null ? 0 : archive.prune(keep);
+        if (gone > 0) {
+            say("deleted " + (gone == 1 ? "1 old backup" : gone + " old backups"));
+        }
+        return 0;
+    }
+
+    private void tell(long bytes) {
+        if (System.nanoTime() - toldNanos > TOLD_NANOS) {
+            toldNanos = System.nanoTime();
+            say("  " + Length.size(bytes));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.NodeOrigin;
+import dev.balsa.node.backup.Origin;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AccessOptions;
+import dev.balsa.node.migrate.SourceAddress;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Of which cluster backups are taken. */
+final class BackupOrigin {
+    @Option(names = "--addr", defaultValue = "127.0.0.1:6379", paramLabel = "HOST:PORT",
+            description = "Any node (default ${DEFAULT-VALUE}).")
+    @SuppressWarnings("NullAway.Init")
+    private String address;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AccessOptions access;
+
+    Origin origin() {
+        Access who = access.access();
+        int colon = address.lastIndexOf(':');
+        if (colon < 1 || !address.substring(colon + 1).matches("[0-9]{1,5}")) {
+            throw new UserError("'" + address + "' is no address: use host:port");
+        }
+        return new NodeOrigin(new SourceAddress(address.substring(0, colon),
+                Integer.parseInt(address.substring(colon + 1)), who.user(), who.tls() != null), who);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.Archive;
+import dev.balsa.node.backup.Restoration;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.takeover.Staging;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa backup verify}. */
+@Command(name = "verify", description = "Reads a backup as restore does: one that was never read is none.")
+final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private BackupPlace place;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", defaultValue = "",
+            description = "Which one (default: the newest moment there is).")
+    @SuppressWarnings("NullAway.Init")
+    private String id;
+
+    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+            description = "Has room for it (default ${DEFAULT-VALUE}).")
+    @SuppressWarnings("NullAway.Init")
+    private Path spool;
+
+    @Override
+    public Integer call() throws IOException {
+        quiet();
+        Archive archive = place.archive();
+        try (Fetched fetched = Fetched.of(archive, new Restoration.Wish(id, Instant.MAX, ""), spool, this::say);
+                Staging staging = fetched.load()) {
+            say("all is well: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
+                    + fetched.moment());
+        }
+        return 0;
+    }
+}

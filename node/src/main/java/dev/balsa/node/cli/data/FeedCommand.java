@@ -1,0 +1,146 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.cli.error.Failure;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.files.WholeFile;
+import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa feed}: each change as a line of JSON. */
+@Command(
+        name = "feed",
+        description = "Prints each change of the data as a line of JSON, until it is ended.",
+        footer = {
+            "",
+            "The nodes need 'feed-max-bytes 64mb', say. With --state, what was printed is known to the next start.",
+            "",
+            "Examples:",
+            "  balsa feed --match 'cart:*' | while read -r change; do ...; done",
+            "  balsa feed --addr 10.0.0.1:6379 --state feed.state >> changes.jsonl"
+        })
+public final class FeedCommand extends Subcommand implements Callable<Integer> {
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int AGAIN_MILLIS = 500;
+    /** With several groups each has its turn. */
+    private static final String WAIT_MILLIS = "200";
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Option(names = "--match", defaultValue = "*", paramLabel = "PATTERN",
+            description = "Only changes whose key is like that, as for KEYS.")
+    @SuppressWarnings("NullAway.Init")
+    private String pattern;
+
+    @Option(names = "--state", paramLabel = "FILE",
+            description = "Remembers what was printed, and goes on from there.")
+    private @Nullable Path state;
+
+    /** The id that was printed last, by the key of each feed. */
+    private final Map<String, String> read = new TreeMap<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Path file = state;
+        if (file != null && Files.exists(file)) {
+            for (String line : Files.readAllLines(file, StandardCharsets.US_ASCII)) {
+                String[] words = line.split(" ", -1);
+                if (words.length != 2) {
+                    throw new UserError(file + " is no state of a feed: '" + line + "'");
+                }
+                read.put(words[0], words[1]);
+            }
+        }
+        boolean reached = false;
+        while (!Thread.currentThread().isInterrupted()) {
+            try (RespClient client = RespClient.open(cluster.address(), cluster.access(), TIMEOUT_MILLIS)) {
+                begin(client);
+                reached = true;
+                follow(client);
+            } catch (IOException e) {
+                if (!reached) {
+                    throw e;
+                }
+                spec.commandLine().getErr().println("balsa: " + Failure.reason(e) + "; goes on by itself");
+            }
+            Thread.sleep(AGAIN_MILLIS);
+        }
+        return 0;
+    }
+
+    private void begin(RespClient client) throws IOException {
+        List<RespReply> feeds = ((RespReply.Array) good(client, "BALSA", "FEEDS")).items();
+        for (int i = 0; i < feeds.size(); i += 2) {
+            read.putIfAbsent(((RespReply.Bulk) feeds.get(i)).text(), ((RespReply.Bulk) feeds.get(i + 1)).text());
+        }
+    }
+
+    private void follow(RespClient client) throws IOException {
+        while (!Thread.currentThread().isInterrupted()) {
+            for (String key : List.copyOf(read.keySet())) {
+                RespReply reply = good(client, "XREAD", "COUNT", "1000", "BLOCK", WAIT_MILLIS, "STREAMS", key,
+                        read.getOrDefault(key, "$"));
+                if (reply instanceof RespReply.Array(var streams)) {
+                    print(key, ((RespReply.Array) ((RespReply.Array) streams.getFirst()).items().get(1)).items());
+                }
+            }
+        }
+    }
+
+    /** @throws IOException if the error passes */
+    private static RespReply good(RespClient client, String... words) throws IOException {
+        try {
+            return client.ask(words);
+        } catch (UserError e) {
+            ImportLink.refuse(String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    private void print(String key, List<RespReply> changes) throws IOException {
+        for (RespReply change : changes) {
+            List<RespReply> parts = ((RespReply.Array) change).items();
+            String id = ((RespReply.Bulk) parts.get(0)).text();
+            List<RespReply> fields = ((RespReply.Array) parts.get(1)).items();
+            List<byte[]> command = new ArrayList<>();
+            for (int i = 5; i < fields.size(); i += 2) {
+                command.add(((RespReply.Bulk) fields.get(i)).bytes());
+            }
+            byte[] name = command.size() > 1 ? command.get(1) : new byte[0];
+            byte[] like = pattern.getBytes(StandardCharsets.UTF_8);
+            if (Glob.matches(like, 0, like.length, name, 0, name.length)) {
+                spec.commandLine().getOut().println(new JsonLine().text("feed", key).text("id", id)
+                        .text("time", Instant.ofEpochMilli(number(fields.get(1))).toString())
+                        .number("db", number(fields.get(3))).words("command", command));
+            }
+            read.put(key, id);
+        }
+        spec.commandLine().getOut().flush();
+        Path file = state;
+        if (file != null) {
+            WholeFile.write(file, read.entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
+        }
+    }
+
+    private static long number(RespReply field) {
+        return Long.parseLong(((RespReply.Bulk) field).text());
+    }
+}

@@ -1,0 +1,115 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that is made again when it breaks, and whose server may lose its leader meanwhile. Who uses it says the
+ * whole of what is to be done, which may then happen twice. Used by one thread.
+ */
+final class ImportLink implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final int PAUSE_MILLIS = 300;
+    private static final Set<String> PASSING = Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY");
+
+    /** Something to be done as a whole. */
+    interface Task<T> {
+        /** @param repeated whether it may have been done, or a part of it, before the connection broke */
+        T run(RespClient client, boolean repeated) throws IOException;
+    }
+
+    private final String address;
+    private final Access access;
+    private final PrintWriter out;
+    private @Nullable RespClient client;
+    private int database;
+    private boolean reached;
+
+    ImportLink(String address, Access access, PrintWriter out) {
+        this.address = address;
+        this.access = access;
+        this.out = out;
+    }
+
+    /** The database that everything is done in from now on. */
+    void select(int index) throws IOException {
+        database = index;
+        run((on, _) -> on.ask("SELECT", Integer.toString(index)));
+    }
+
+    /** Does a task, again and again until it was done. @throws IOException if that takes too long */
+    <T> T run(Task<T> task) throws IOException {
+        long since = System.nanoTime();
+        boolean repeated = false;
+        while (true) {
+            try {
+                return task.run(client(), repeated);
+            } catch (IOException e) {
+                close();
+                if (!reached || System.nanoTime() - since > PATIENCE_NANOS) {
+                    throw e;
+                }
+                if (!repeated) {
+                    out.println("  " + address + ": " + e.getMessage() + "; trying again");
+                    out.flush();
+                }
+                repeated = true;
+                pause();
+            }
+        }
+    }
+
+    /** A reply that is no error. @throws IOException if the error passes, so that the task is to be done again */
+    static RespReply good(RespReply reply) throws IOException {
+        if (reply instanceof RespReply.Error(String line)) {
+            refuse(line);
+        }
+        return reply;
+    }
+
+    static void refuse(String line) throws IOException {
+        if (PASSING.contains(line.split(" ", 2)[0])) {
+            throw new IOException(line);
+        }
+        throw new UserError(line.startsWith("MOVED ")
+                ? "this port is for cluster-aware clients: name the node's 'port' and not its 'cluster-port'" : line);
+    }
+
+    private RespClient client() throws IOException {
+        RespClient open = client;
+        if (open == null) {
+            open = RespClient.open(address, access, TIMEOUT_MILLIS);
+            client = open;
+            reached = true;
+            if (database != 0) {
+                open.ask("SELECT", Integer.toString(database));
+            }
+        }
+        return open;
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UserError("interrupted");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.takeover.KeyPieces;
+import dev.balsa.node.takeover.Staging;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Brings all keys of a staging into a running server or cluster. Single use, by one thread. */
+final class ImportRun {
+    /** Small keys that are sent before replies are read: hides the way there and back. */
+    private static final int TOGETHER = 64;
+    private static final int TOGETHER_BYTES = 2 << 20;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Staging staging;
+    private final ImportLink link;
+    private final Manner manner;
+    private final Consumer<String> out;
+    private final List<Small> together = new ArrayList<>();
+    private final long total;
+    private long togetherBytes;
+    private int database;
+    private long restored;
+    private long existed;
+    private long toldNanos = System.nanoTime();
+
+    /**
+     * @param replace whether keys that exist are overwritten
+     * @param laterMillis by which keys live longer than they would have
+     */
+    record Manner(boolean replace, long laterMillis) {}
+
+    /** A key that one command brings over. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Small(byte[] key, byte[] deadline, byte[] payload) {}
+
+    ImportRun(Staging staging, ImportLink link, Manner manner, Consumer<String> out) {
+        this.staging = staging;
+        this.link = link;
+        this.manner = manner;
+        this.out = out;
+        total = staging.keys();
+    }
+
+    void run() throws IOException {
+        checkDatabases();
+        for (byte[] code : staging.libraries()) {
+            link.run((client, _) -> {
+                client.send(word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
+                return ImportLink.good(client.receive());
+            });
+        }
+        try {
+            staging.forEach(this::copy);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        sendTogether();
+        out.accept("imported " + restored + " of " + total + " keys"
+                + (existed > 0 ? ", " + existed + " existed already" : ""));
+    }
+
+    /** How far it has come. */
+    String progress() {
+        return (restored + existed) + " of " + total + " keys are there";
+    }
+
+    /** Before anything is changed. */
+    private void checkDatabases() throws IOException {
+        int highest = staging.highestDatabase();
+        try {
+            link.select(highest);
+        } catch (UserError e) {
+            throw !"ERR DB index is out of range".equals(e.getMessage()) ? e
+                    : new UserError("there are keys in database " + highest + ", which the server has not: start it"
+                            + " with 'databases " + (highest + 1) + "'. Nothing was imported");
+        }
+        link.select(0);
+    }
+
+    private void copy(int index, EntryView entry) {
+        try {
+            if (index != database) {
+                sendTogether();
+                link.select(index);
+                database = index;
+            }
+            byte[] key = new byte[entry.keyLength()];
+            MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+            long deadline = entry.deadlineMillis();
+            byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
+            if (KeyPieces.isSmall(entry)) {
+                byte[] payload = DumpPayload.dump(entry);
+                together.add(new Small(key, later, payload));
+                togetherBytes += payload.length;
+                if (together.size() == TOGETHER || togetherBytes >= TOGETHER_BYTES) {
+                    sendTogether();
+                }
+            } else {
+                sendTogether();
+                count(new LargeKeyImport(link, entry, key, later, manner.replace).run());
+            }
+            if (System.nanoTime() - toldNanos > PROGRESS_NANOS) {
+                toldNanos = System.nanoTime();
+                out.accept("  " + (restored + existed) + " of " + total + " keys");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void count(boolean brought) {
+        if (brought) {
+            restored++;
+        } else {
+            existed++;
+        }
+    }
+
+    private void sendTogether() throws IOException {
+        boolean[] brought = link.run(this::restore);
+        for (boolean one : brought) {
+            count(one);
+        }
+        together.clear();
+        togetherBytes = 0;
+    }
+
+    /** Which keys were brought over; the others existed. */
+    private boolean[] restore(RespClient client, boolean repeated) throws IOException {
+        for (Small small : together) {
+            if (manner.replace) {
+                client.send(word("RESTORE"), small.key, small.deadline, small.payload, word("ABSTTL"), word("REPLACE"));
+            } else {
+                client.send(word("RESTORE"), small.key, small.deadline, small.payload, word("ABSTTL"));
+            }
+        }
+        List<RespReply> replies = new ArrayList<>();
+        for (int i = 0; i < together.size(); i++) {
+            replies.add(client.receive());
+        }
+        boolean[] brought = new boolean[together.size()];
+        for (int i = 0; i < brought.length; i++) {
+            if (replies.get(i) instanceof RespReply.Error(String line) && line.startsWith("BUSYKEY")) {
+                // Maybe it is ours, from before the connection broke.
+                brought[i] = repeated && isSame(client, together.get(i));
+            } else {
+                ImportLink.good(replies.get(i));
+                brought[i] = true;
+            }
+        }
+        return brought;
+    }
+
+    private static boolean isSame(RespClient client, Small small) throws IOException {
+        client.send(word("DUMP"), small.key);
+        return client.receive() instanceof RespReply.Bulk(byte[] bytes) && Arrays.equals(bytes, small.payload);
+    }
+
+    private static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.migrate.Comparison;
+import dev.balsa.node.migrate.Target;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa migrate verify}: is everything there? */
+@Command(name = "verify",
+        description = "Compares all values of both sides at one moment, while both go on. 'balsa migrate' must be "
+                + "running. Exit status 1 if they differ.")
+final class MigrateVerifyCommand extends Subcommand implements Callable<Integer> {
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private MigrateOptions options;
+
+    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+            description = "Has room for both copies (default ${DEFAULT-VALUE}).")
+    @SuppressWarnings("NullAway.Init")
+    private Path spool;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        quiet();
+        try (Target target = options.target(); Scratch scratch = Scratch.in(spool)) {
+            boolean same = new Comparison(options.source(), options.sourceAccess(), target, scratch.directory(),
+                    this::say).run();
+            return same ? 0 : 1;
+        }
+    }
+}

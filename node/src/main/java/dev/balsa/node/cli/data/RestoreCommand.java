@@ -1,0 +1,129 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.backup.Restoration;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.AccessOptions;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.takeover.Staging;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa restore}. */
+@Command(
+        name = "restore",
+        sortOptions = false,
+        description = "Brings back everything as it was at a moment: the newest one, unless another is named.",
+        footer = {
+            "",
+            "Times are UTC: 14:03:20, 2026-12-20T14:03:20Z. The state is that of the last moment not later; there is "
+                    + "one each second.",
+            "",
+            "Examples:",
+            "  balsa restore /backups/prod --into 10.0.0.1:6379",
+            "  balsa restore /backups/prod --at 14:03:20 --rdb then.rdb",
+            "  balsa restore /backups/prod --before FLUSHALL --into 10.0.0.1:6379 --missing-only"
+        })
+public final class RestoreCommand extends Subcommand implements Callable<Integer> {
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private BackupPlace place;
+
+    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = "As it was then.")
+    private @Nullable Instant at;
+
+    @Option(names = "--before", paramLabel = "COMMAND", defaultValue = "",
+            description = "As it was before the last command that begins so, FLUSHALL or \"DEL users\".")
+    @SuppressWarnings("NullAway.Init")
+    private String before;
+
+    @Option(names = "--id", paramLabel = "ID", defaultValue = "", description = "As it was when this backup was taken.")
+    @SuppressWarnings("NullAway.Init")
+    private String id;
+
+    @Option(names = "--rdb", paramLabel = "FILE", description = "Writes it to a file that Redis loads.")
+    private @Nullable Path rdb;
+
+    @Option(names = "--into", paramLabel = "HOST:PORT",
+            description = "Brings it into a running cluster, of any number of groups.")
+    private @Nullable String address;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AccessOptions access;
+
+    @Option(names = "--missing-only", description = "Keys that the cluster has are left alone.")
+    private boolean missingOnly;
+
+    @Option(names = "--replace", description = "Keys that the cluster has are overwritten.")
+    private boolean replace;
+
+    @Option(names = "--keep-deadlines",
+            description = "Keys die when they would have died, not as much later as they are brought back.")
+    private boolean keepDeadlines;
+
+    @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
+            description = "Has room for it meanwhile (default ${DEFAULT-VALUE}).")
+    @SuppressWarnings("NullAway.Init")
+    private Path spool;
+
+    @Override
+    public Integer call() throws IOException {
+        quiet();
+        String to = address;
+        Path file = rdb;
+        if ((to == null) == (file == null)) {
+            throw new UserError("where to? Say --into HOST:PORT for a running cluster, or --rdb FILE for a file");
+        }
+        if (!id.isEmpty() && (at != null || !before.isEmpty())) {
+            throw new UserError("--id names a moment by itself: leave --at and --before out");
+        }
+        if (to != null) {
+            checkEmpty(to);
+        }
+        Instant until = at == null ? Instant.MAX : at;
+        try (Fetched fetched = Fetched.of(place.archive(), new Restoration.Wish(id, until, before), spool, this::say);
+                Staging staging = fetched.load()) {
+            say((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.moment());
+            if (file != null) {
+                staging.save(file);
+            }
+            if (to != null) {
+                bring(staging, to, fetched.moment());
+            }
+        }
+        return 0;
+    }
+
+    private void checkEmpty(String to) throws IOException {
+        try (RespClient client = RespClient.open(to, access.access(), TIMEOUT_MILLIS)) {
+            boolean empty = !((RespReply.Bulk) client.ask("INFO", "keyspace")).text().contains("keys=");
+            if (!empty && !missingOnly && !replace) {
+                throw new UserError(to + " has keys: say --missing-only if they are to be left alone, or --replace");
+            }
+        }
+    }
+
+    private void bring(Staging staging, String to, Instant moment) throws IOException {
+        long later = keepDeadlines ? 0 : Math.max(0, Duration.between(moment, Instant.now()).toMillis());
+        try (ImportLink link = new ImportLink(to, access.access(), spec.commandLine().getOut())) {
+            ImportRun run = new ImportRun(staging, link, new ImportRun.Manner(replace, later), this::say);
+            try {
+                run.run();
+            } catch (IOException e) {
+                throw new UserError(to + ": " + e.getMessage() + ". " + run.progress()
+                        + "; give the same command again, with --missing-only");
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package dev.balsa.node.cli.parts;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import java.io.PrintWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** What all commands have. */
+public abstract class Subcommand {
+    private static final int LAST = 100;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, order = LAST, description = "Shows this help.")
+    private boolean unusedHelp;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    protected CommandSpec spec;
+
+    /** For tools whose output is for people: the log has nothing but what goes wrong. */
+    protected static void quiet() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
+    }
+
+    /** Prints a line that is to be seen at once. */
+    protected void say(String line) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+}

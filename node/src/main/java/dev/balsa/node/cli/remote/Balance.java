@@ -1,0 +1,87 @@
+package dev.balsa.node.cli.remote;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.PreferredLeaders;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** What leaders and replicas do by themselves, and whether they do. Used by one thread. */
+public final class Balance {
+    private final Supplier<ClusterReport> reports;
+    private final PlanChange plan;
+
+    public Balance(Supplier<ClusterReport> reports, Access access) {
+        this.reports = reports;
+        this.plan = new PlanChange(reports, access);
+    }
+
+    /** Has it go on, stand still, or hurry once; false: so it is. */
+    public boolean set(Wishes.Balance next) throws IOException, InterruptedException {
+        for (ClusterReport.Answer answer : reports.get().answers()) {
+            // One that does not know it could not read the first group's log any more.
+            if (answer.report() != null && !answer.report().fields().containsKey("room-bytes")) {
+                throw new UserError(Standing.name(reports.get(), answer.node().id()) + " runs an older version, which"
+                        + " cannot follow: upgrade it first");
+            }
+        }
+        if (plan.now().wishes().balance() == next) {
+            return false;
+        }
+        var _ = plan.apply(now -> now.with(now.wishes().with(next)));
+        return true;
+    }
+
+    /** What is wished, as the leader of the first group says. */
+    static Wishes wishes(ClusterReport report) {
+        ClusterMap.Node leader = report.leads().getFirst().leader();
+        return report.answers().stream()
+                .filter(answer -> answer.report() != null && answer.node().equals(leader))
+                .map(answer -> Wishes.of(answer.report().text("wishes"))).findFirst().orElse(Wishes.NONE);
+    }
+
+    /** What comes next, or why nothing does, in a sentence. */
+    public static String next(ClusterReport report) {
+        Wishes wishes = wishes(report);
+        if (wishes.balance() == Wishes.Balance.OFF) {
+            return "off, until 'balsa cluster balance on'";
+        }
+        List<String> next = new ArrayList<>(replicas(report, wishes.spread()));
+        for (ClusterReport.Lead lead : report.leads()) {
+            if (lead.leader() == null) {
+                return "waits: group " + lead.group().id() + " has no leader";
+            }
+            ClusterMap.Node preferred = report.map().node(PreferredLeaders.of(report.map(), lead.group(), wishes));
+            boolean asked = report.map().groups().size() > 1
+                    || wishes.leaders().containsKey(lead.group().id())
+                    || wishes.drained().contains(lead.leader().id());
+            if (asked && preferred != null && !preferred.equals(lead.leader())) {
+                next.add("group " + lead.group().id() + " goes from " + Standing.name(report, lead.leader().id())
+                        + " to " + Standing.name(report, preferred.id()) + ", when that is up to date");
+            }
+        }
+        return next.isEmpty() ? "nothing to do: leaders and replicas are where they belong" : next.getFirst();
+    }
+
+    private static List<String> replicas(ClusterReport report, Wishes.Spread spread) {
+        ClusterMap map = report.map();
+        List<String> next = new ArrayList<>();
+        if (!spread.isAll()) {
+            for (ClusterReport.Answer answer : report.answers()) {
+                if (answer.report() == null) {
+                    next.add(Standing.name(report, answer.node().id()) + " is down: others get its replicas after"
+                            + " replace-dead-after-seconds, if they have room");
+                }
+            }
+            List<ClusterMap.Group> placed =
+                    Placement.of(map, spread, Placement.zones(map, ReplicaCount.zones(report), _ -> true));
+            placed.stream().filter(group -> !map.groups().contains(group))
+                    .forEach(group -> next.add("replicas of group " + group.id() + " move"));
+        }
+        return next;
+    }
+}

@@ -1,0 +1,199 @@
+package dev.balsa.node.cli.remote;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cluster.SlotSpread;
+import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * How many groups a cluster is to have. The first group keeps the wish, and whoever leads that brings it about; here it
+ * is written down, and looked after. Used by one thread.
+ */
+public final class GroupCount {
+    private static final int MAX = 64;
+    private static final int LOOK_MILLIS = 500;
+    private static final int MAP_LOOKS = 10;
+    private static final double BYTES_PER_SECOND = 50 << 20;
+    private static final String WISHED = "groups-wished";
+
+    private final Supplier<ClusterReport> reports;
+    private final SlotOrders orders;
+    private final PlanChange plan;
+
+    public GroupCount(Supplier<ClusterReport> reports, Access access) {
+        this.reports = reports;
+        this.orders = new SlotOrders(reports, access);
+        this.plan = new PlanChange(reports, access);
+    }
+
+    /** Writes the wish down; false: so many are there. */
+    public boolean wish(int count) throws IOException, InterruptedException {
+        requirePossible(count);
+        if (wished(reports.get()) == count) {
+            // It is on its way already, and nobody need be up for that.
+            return true;
+        }
+        ClusterReport report = able();
+        if (report.map().groups().size() == count && wished(report) == 0 && moves(report.map(), count).isEmpty()) {
+            return false;
+        }
+        var _ = plan.apply(now -> now.wish(count, ids(report.map())));
+        return true;
+    }
+
+    /** Has the groups stay as they are. */
+    public void cancel() throws IOException, InterruptedException {
+        if (wished(reports.get()) != 0) {
+            var _ = plan.apply(GroupPlan::givenUp);
+        }
+    }
+
+    /** @throws UserError if the number of groups is changing: then slots go where that needs them */
+    public void requireCalm() {
+        int wished = wished(reports.get());
+        if (wished != 0) {
+            throw new UserError("the cluster is on its way to " + many(wished) + ", and its slots with it: wait for the"
+                    + " end, or end it with 'balsa cluster cancel'");
+        }
+    }
+
+    private static void requirePossible(int count) {
+        if (count < 1 || count > MAX) {
+            throw new UserError("a cluster has 1 to " + MAX + " groups, not " + count);
+        }
+    }
+
+    /** Every node founds the new groups, and has to know when some end. */
+    private ClusterReport able() {
+        ClusterReport report = reports.get();
+        ReplicaCount.requireAll(report, "groups come and go");
+        for (ClusterReport.Answer answer : report.answers()) {
+            String node = Standing.name(report, answer.node().id());
+            if (answer.report() == null) {
+                throw new UserError(node + " does not answer, and every node takes part when groups come and go: start"
+                        + " it, or take it out with 'balsa cluster remove'");
+            }
+            if (!answer.report().fields().containsKey(WISHED)) {
+                throw new UserError(node + " runs an older version, which cannot follow when groups come and go:"
+                        + " upgrade it first");
+            }
+        }
+        return report;
+    }
+
+    private static int wished(ClusterReport report) {
+        ClusterReport.Lead lead = report.leads().getFirst();
+        return report.answers().stream()
+                .filter(answer -> answer.report() != null && answer.node().equals(lead.leader()))
+                .mapToInt(answer -> (int) answer.report().number(WISHED)).findFirst().orElse(0);
+    }
+
+    private static List<Integer> ids(ClusterMap map) {
+        return map.groups().stream().map(ClusterMap.Group::id).toList();
+    }
+
+    private static String many(int groups) {
+        return groups == 1 ? "one group" : groups + " groups";
+    }
+
+    // -- what it means ----------------------------------------------------------------------------------------------
+
+    /** What a wish would do, in one sentence each; none: nothing. */
+    public List<String> plan(int count) throws IOException, InterruptedException {
+        requirePossible(count);
+        ClusterReport report = able();
+        List<Integer> there = ids(report.map());
+        List<String> lines = new ArrayList<>();
+        if (there.size() < count) {
+            lines.add(many(count - there.size()) + " more would be founded by all nodes");
+        }
+        double bytes = 0;
+        for (SlotSpread.Move move : moves(report.map(), count)) {
+            bytes += bytes(report, move);
+            String target = there.contains(move.target()) ? "group " + move.target() : "a new group";
+            lines.add("group " + move.source() + " would send " + move.slots().cardinality() + " slots to " + target
+                    + ": " + Slots.text(move.slots()));
+        }
+        for (int id : there.subList(Math.min(count, there.size()), there.size())) {
+            lines.add("group " + id + " would end");
+        }
+        if (!lines.isEmpty()) {
+            lines.add(String.format(Locale.ROOT, "about %s would be copied, in %.0f s or more",
+                    StatusTable.size((long) bytes), Math.ceil(bytes / BYTES_PER_SECOND)));
+        }
+        return lines;
+    }
+
+    private List<SlotSpread.Move> moves(ClusterMap map, int count) throws IOException, InterruptedException {
+        SortedMap<Integer, BitSet> held = orders.held(map);
+        while (held.size() < count) {
+            held.put(held.lastKey() + 1, new BitSet());
+        }
+        if (held.values().stream().mapToInt(BitSet::cardinality).sum() != Slots.COUNT) {
+            throw new UserError("slots are moving now: wait for the end, or end it with 'balsa cluster cancel'");
+        }
+        return SlotSpread.of(held, held.keySet().stream().limit(count).toList());
+    }
+
+    private static double bytes(ClusterReport report, SlotSpread.Move move) {
+        for (ClusterReport.Lead lead : report.leads()) {
+            if (lead.group().id() == move.source() && lead.report() != null) {
+                return (double) lead.report().number("used-bytes") * move.slots().cardinality()
+                        / Math.max(1, lead.group().slotSet().cardinality());
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Waits until there are so many groups.
+     *
+     * @param progress hears what has changed
+     * @return whether it came to that in time
+     */
+    public boolean await(int count, long untilNanos, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        String told = "";
+        while (System.nanoTime() - untilNanos < 0) {
+            ClusterReport report = reports.get();
+            int groups = report.map().groups().size();
+            try {
+                // Not what the nodes say: they may not have heard of the wish.
+                if (plan.now().wished() == 0) {
+                    return isThere(count);
+                }
+                String now = many(groups) + ", " + orders.left(report.map()) + " slots are on their way";
+                if (!now.equals(told)) {
+                    told = now;
+                    progress.accept(now);
+                }
+            } catch (GroupLeader.NoAnswer e) {
+                // Somebody else will lead in a moment.
+                continue;
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        return false;
+    }
+
+    private boolean isThere(int count) throws InterruptedException {
+        // The map is told a moment later.
+        for (int i = 0; i < MAP_LOOKS; i++) {
+            if (reports.get().map().groups().size() == count) {
+                return true;
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        throw new UserError("it was given up, and there are " + many(reports.get().map().groups().size())
+                + ": the log of the node that leads group 0 says why");
+    }
+}

@@ -1,0 +1,166 @@
+package dev.balsa.node.cli.remote;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * How many nodes have a replica of each group. The first group keeps the wish, and whoever leads that says which nodes
+ * it shall be. Used by one thread.
+ */
+public final class ReplicaCount {
+    private final Access access;
+    private final Reports reports;
+    private final PlanChange plan;
+
+    /** Asks all nodes. */
+    @FunctionalInterface
+    public interface Reports {
+        /** @param questions further ones, to each node */
+        ClusterReport ask(List<List<String>> questions);
+    }
+
+    public ReplicaCount(Reports reports, Access access) {
+        this.access = access;
+        this.reports = reports;
+        this.plan = new PlanChange(this::report, access);
+    }
+
+    private ClusterReport report() {
+        return reports.ask(List.of());
+    }
+
+    /** What is wished, as the leader of the first group says. */
+    public static Wishes.Spread wished(ClusterReport report) {
+        return Balance.wishes(report).spread();
+    }
+
+    /** The zones that nodes say they are in, by their ids. */
+    public static Map<String, String> zones(ClusterReport report) {
+        Map<String, String> zones = new TreeMap<>();
+        report.answers().stream().filter(answer -> answer.report() != null)
+                .forEach(answer -> zones.put(answer.node().id(), answer.report().text("zone")));
+        return zones;
+    }
+
+    /** @throws UserError if it cannot be now */
+    private ClusterReport able(Wishes.Spread next) throws IOException, InterruptedException {
+        ClusterReport report = reports.ask(List.of(List.of("CONFIG", "GET", "backup-to", "feed-max-bytes")));
+        if (next.replicas() % 2 == 0 && !next.isAll()) {
+            throw new UserError(next.replicas() + " replicas survive no more than " + (next.replicas() - 1)
+                    + " do: say an odd number, or 'all'");
+        }
+        for (ClusterReport.Answer answer : report.answers()) {
+            String node = Standing.name(report, answer.node().id());
+            if (answer.report() == null) {
+                throw new UserError(node + " does not answer, and its replicas may have to move: start it, or take it"
+                        + " out with 'balsa cluster remove'");
+            }
+            if (!answer.report().fields().containsKey("zone")) {
+                throw new UserError(node + " runs an older version, which cannot follow: upgrade it first");
+            }
+            NodeReport settings = answer.told(0);
+            boolean copies = !settings.text("backup-to").isEmpty()
+                    || !List.of("", "0").contains(settings.text("feed-max-bytes"));
+            if (copies && !next.isAll() && next.whole().isEmpty()) {
+                throw new UserError(node + " has 'backup-to' or 'feed-max-bytes' set, and these need a node with every"
+                        + " group. Say which one: balsa cluster replicas " + next.replicas() + " --whole NODE");
+            }
+        }
+        GroupPlan now = plan.now();
+        if (!now.isDone() || new SlotOrders(this::report, access).left(report.map()) > 0) {
+            throw new UserError("groups or slots are moving now: wait for the end, or end it with"
+                    + " 'balsa cluster cancel'");
+        }
+        return report;
+    }
+
+    /** What a wish would do, in one sentence each; none: nothing. */
+    public List<String> plan(Wishes.Spread next) throws IOException, InterruptedException {
+        ClusterReport report = able(next);
+        ClusterMap map = report.map();
+        List<String> lines = new ArrayList<>();
+        long bytes = 0;
+        for (ClusterMap.Group group : Placement.of(map, next, Placement.zones(map, zones(report), _ -> true))) {
+            Set<String> before = new HashSet<>(members(map, group.id()));
+            Set<String> leaving = new HashSet<>(before);
+            leaving.removeAll(group.members());
+            Set<String> coming = new HashSet<>(group.members());
+            coming.removeAll(before);
+            if (!leaving.isEmpty() || !coming.isEmpty()) {
+                lines.add("group " + group.id() + (coming.isEmpty() ? "" : " would come to " + names(report, coming))
+                        + (coming.isEmpty() || leaving.isEmpty() ? "" : " and")
+                        + (leaving.isEmpty() ? "" : " would leave " + names(report, leaving)));
+            }
+            bytes += coming.size() * report.leads().stream()
+                    .filter(lead -> lead.group().id() == group.id() && lead.report() != null)
+                    .mapToLong(lead -> lead.report().number("used-bytes")).sum();
+        }
+        if (bytes > 0) {
+            lines.add(String.format(Locale.ROOT, "about %s would be copied", StatusTable.size(bytes)));
+        }
+        return lines;
+    }
+
+    private static List<String> members(ClusterMap map, int group) {
+        ClusterMap.Group row = map.group(group);
+        return row == null ? List.of() : row.members();
+    }
+
+    private static String names(ClusterReport report, Set<String> ids) {
+        return ids.stream().map(id -> Standing.name(report, id)).sorted().collect(Collectors.joining(", "));
+    }
+
+    /** Writes the wish down; false: so it is. */
+    public boolean wish(Wishes.Spread next) throws IOException, InterruptedException {
+        ClusterReport report = able(next);
+        if (plan.now().wishes().spread().equals(next) && isThere(report, next)) {
+            return false;
+        }
+        var _ = plan.apply(now -> now.with(now.wishes().with(next)));
+        if (next.isAll()) {
+            // Nobody looks after that: every node follows the map.
+            var _ = new MapChange(this::report, access).apply(map ->
+                    new ClusterMap(map.epoch(), map.nodes(), Placement.of(map, next, Map.of())));
+        }
+        return true;
+    }
+
+    /** Waits until all replicas are where they belong. @return whether it came to that in time */
+    public boolean await(Wishes.Spread next, long untilNanos) throws InterruptedException {
+        return Patience.until(untilNanos, () -> isThere(report(), next));
+    }
+
+    /** Whether each group's leader has as many members as wished, and those of the map. */
+    private static boolean isThere(ClusterReport report, Wishes.Spread wished) {
+        int nodes = report.map().nodes().size();
+        return report.leads().stream().allMatch(lead -> {
+            boolean all = wished.isAll() || lead.group().id() == 0;
+            List<String> members = lead.group().members();
+            return lead.report() != null && members.size() == (all ? nodes : Math.min(nodes, wished.replicas()))
+                    && Set.of(lead.report().text("members").split(",", -1)).equals(Set.copyOf(members));
+        });
+    }
+
+    /** @throws UserError if not every node has every group: then {@code what} cannot be */
+    public static void requireAll(ClusterReport report, String what) {
+        for (ClusterMap.Group group : report.map().groups()) {
+            if (group.members().size() < report.map().nodes().size()) {
+                throw new UserError(what + " only while every node has every group, and group " + group.id() + " is on "
+                        + group.members().size() + " of " + report.map().nodes().size() + " nodes. First: balsa cluster"
+                        + " replicas all --wait 600");
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.balsa.node.cli.remote;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Orders for slots: whoever has some of them sends them where they are wished, and goes on when its leader changes.
+ * Used by one thread.
+ */
+public final class SlotOrders {
+    private static final int LOOK_MILLIS = 500;
+
+    private final Supplier<ClusterReport> reports;
+    private final Access access;
+
+    /** @param reports says anew who leads */
+    public SlotOrders(Supplier<ClusterReport> reports, Access access) {
+        this.reports = reports;
+        this.access = access;
+    }
+
+    /**
+     * What a group says of its slots.
+     *
+     * @param held none if none has ever moved: then the map is right
+     * @param ordered that are still to go elsewhere
+     * @param underWay those that arrive or leave now
+     */
+    private record State(BitSet held, BitSet ordered, BitSet underWay) {}
+
+    /** The slots by the groups that have them now, but for the target. */
+    private static List<ClusterMap.Group> sources(ClusterMap map, int target) {
+        ClusterMap.Group _ = Leading.group(map, target);
+        return map.groups().stream().filter(group -> group.id() != target).toList();
+    }
+
+    /** What an order would do, in one sentence for each group that has some of the slots. */
+    public List<String> plan(BitSet slots, int target) throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (ClusterMap.Group group : sources(reports.get().map(), target)) {
+            BitSet held = state(group).held;
+            held.and(slots);
+            if (!held.isEmpty()) {
+                lines.add("group " + group.id() + " would send " + held.cardinality() + " slots to group " + target
+                        + ": " + Slots.text(held));
+            }
+        }
+        return lines;
+    }
+
+    /** Gives the order; returns how many slots are to move by now. */
+    public int give(BitSet slots, int target) throws IOException, InterruptedException {
+        int ordered = 0;
+        for (ClusterMap.Group group : sources(reports.get().map(), target)) {
+            RespReply reply = ask(group, "ORDER", Slots.text(group.slotSet()), Integer.toString(target),
+                    Slots.text(slots));
+            ordered += reply instanceof RespReply.Int(long count) ? (int) count : 0;
+        }
+        return ordered;
+    }
+
+    /** Ends all orders; a step that is under way ends as it would. */
+    public void cancel() throws IOException, InterruptedException {
+        for (ClusterMap.Group group : reports.get().map().groups()) {
+            ask(group, "CANCEL");
+        }
+    }
+
+    /**
+     * Waits until nothing is to move any more, and the map says so.
+     *
+     * @param progress hears how many slots are left, when that has changed
+     * @return whether it came to that in time
+     */
+    public boolean await(long untilNanos, Consumer<Integer> progress) throws IOException, InterruptedException {
+        int told = -1;
+        while (true) {
+            ClusterMap map = reports.get().map();
+            int left = 0;
+            boolean mapped = true;
+            for (ClusterMap.Group group : map.groups()) {
+                State state = state(group);
+                left += state.ordered.cardinality();
+                mapped &= state.underWay.isEmpty() && state.held.equals(group.slotSet());
+            }
+            if (left == 0 && mapped) {
+                return true;
+            }
+            if (left != told) {
+                told = left;
+                progress.accept(left);
+            }
+            if (System.nanoTime() - untilNanos > 0) {
+                return false;
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+    }
+
+    /** The slots that each group has now. */
+    SortedMap<Integer, BitSet> held(ClusterMap map) throws IOException, InterruptedException {
+        TreeMap<Integer, BitSet> held = new TreeMap<>();
+        for (ClusterMap.Group group : map.groups()) {
+            held.put(group.id(), state(group).held);
+        }
+        return held;
+    }
+
+    /** How many slots are still to go to another group. */
+    int left(ClusterMap map) throws IOException, InterruptedException {
+        int left = 0;
+        for (ClusterMap.Group group : map.groups()) {
+            left += state(group).ordered.cardinality();
+        }
+        return left;
+    }
+
+    private State state(ClusterMap.Group group) throws IOException, InterruptedException {
+        if (!(ask(group, "SHOW") instanceof RespReply.Array(List<RespReply> items)) || items.size() < 4) {
+            throw new IOException("an answer that was not expected");
+        }
+        List<String> words = items.stream()
+                .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "").toList();
+        BitSet underWay = Slots.parse(words.get(2));
+        underWay.or(Slots.parse(words.get(3)));
+        BitSet ordered = new BitSet();
+        for (int i = 5; i < words.size(); i += 2) {
+            ordered.or(Slots.parse(words.get(i)));
+        }
+        BitSet held = words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1));
+        return new State(held, ordered, underWay);
+    }
+
+    private RespReply ask(ClusterMap.Group group, String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("BALSA", "SLOTS"));
+        command.addAll(List.of(words));
+        return new GroupLeader(group.id(), reports, access).ask(command.toArray(String[]::new));
+    }
+}

@@ -1,0 +1,74 @@
+package dev.balsa.node.cli.remote;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Rows under headings. Where there is no room for all columns, those that matter least are left out. */
+final class TextTable {
+    private static final String GAP = "  ";
+
+    /** @param spare 0 = it is always there; of others those with the highest number go first */
+    record Column(String name, boolean number, int spare) {}
+
+    private final List<Column> columns;
+    private final List<String[]> rows = new ArrayList<>();
+
+    TextTable(Column... columns) {
+        this.columns = List.of(columns);
+    }
+
+    static Column text(String name, int spare) {
+        return new Column(name, false, spare);
+    }
+
+    static Column number(String name, int spare) {
+        return new Column(name, true, spare);
+    }
+
+    /** @param cells as many as there are columns */
+    TextTable row(String... cells) {
+        rows.add(cells);
+        return this;
+    }
+
+    /** The table, a line feed behind each line. */
+    String in(int width) {
+        List<Integer> shown = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            shown.add(i);
+        }
+        while (width(shown) > width) {
+            int least = -1;
+            for (int i : shown) {
+                least = columns.get(i).spare() > (least < 0 ? 0 : columns.get(least).spare()) ? i : least;
+            }
+            if (least < 0) {
+                break;
+            }
+            Integer left = least;
+            shown.removeIf(left::equals);
+        }
+        StringBuilder text = new StringBuilder();
+        line(text, shown, columns.stream().map(Column::name).toArray(String[]::new));
+        rows.forEach(row -> line(text, shown, row));
+        return text.toString();
+    }
+
+    private int width(List<Integer> shown) {
+        return shown.stream().mapToInt(i -> width(i) + GAP.length()).sum() - GAP.length();
+    }
+
+    private int width(int column) {
+        return rows.stream().mapToInt(row -> row[column].length())
+                .reduce(columns.get(column).name().length(), Math::max);
+    }
+
+    private void line(StringBuilder text, List<Integer> shown, String[] cells) {
+        StringBuilder line = new StringBuilder();
+        for (int i : shown) {
+            String blanks = " ".repeat(width(i) - cells[i].length());
+            line.append(columns.get(i).number() ? blanks + cells[i] : cells[i] + blanks).append(GAP);
+        }
+        text.append(line.toString().stripTrailing()).append('\n');
+    }
+}

@@ -1,0 +1,236 @@
+package dev.balsa.node.cli.remote;
+
+import static dev.balsa.node.cli.remote.TextTable.number;
+import static dev.balsa.node.cli.remote.TextTable.text;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
+
+/** A cluster at a glance: how much is asked, where it is served, what takes memory, what was slow, what happened. */
+public final class TopTable {
+    /** What each node is asked beside its status. */
+    public static final List<List<String>> QUESTIONS = List.of(List.of("BALSA", "HISTORY", "600"),
+            List.of("BALSA", "KEYS", "100"), List.of("BALSA", "SLOW", "5"), List.of("BALSA", "EVENTS", "5"));
+    private static final int HISTORY = 0;
+    private static final int KEYS = 1;
+    private static final int SLOW = 2;
+    private static final int EVENTS = 3;
+
+    private static final String HEIGHTS = "▁▂▃▄▅▆▇█";
+    private static final int LINES_MAX = 5;
+    private static final int LABEL_COLUMNS = 24;
+    private static final int CHART_COLUMNS_MAX = 120;
+    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+
+    private final ClusterReport report;
+    private final int columns;
+    private final StringBuilder text = new StringBuilder();
+
+    private TopTable(ClusterReport report, int columns) {
+        this.report = report;
+        this.columns = columns;
+    }
+
+    /** @param report with the answers to {@link #QUESTIONS} */
+    public static String of(ClusterReport report, int columns) {
+        TopTable table = new TopTable(report, columns);
+        table.figures();
+        table.nodes();
+        table.groups();
+        table.memory();
+        table.slow();
+        table.events();
+        return table.text.toString();
+    }
+
+    private void figures() {
+        text.append(report.healthy() ? "● well" : "✕ not well").append("  ")
+                .append(many(report.map().nodes().size(), "node")).append(", ")
+                .append(many(report.map().groups().size(), "group")).append(", ")
+                .append(CLOCK.format(Instant.now().atZone(ZoneId.systemDefault()))).append("\n\n");
+        Map<Long, Long> requests = past("requests", Long::sum);
+        Map<Long, Long> micros = past("request-micros", Long::sum);
+        micros.replaceAll((time, sum) -> sum / Math.max(1, requests.getOrDefault(time, 1L)));
+        chart("requests/s", requests, String.format(Locale.ROOT, "%,d", last(requests)));
+        chart("for a request", micros, micros(last(micros)));
+        Map<Long, Long> used = past("used-bytes", Math::max);
+        chart("memory", used, StatusTable.size(last(used)));
+        Map<Long, Long> clients = past("clients", Long::sum);
+        chart("connections", clients, String.format(Locale.ROOT, "%,d", last(clients)));
+    }
+
+    private static String many(int number, String thing) {
+        return number + " " + thing + (number == 1 ? "" : "s");
+    }
+
+    private void chart(String label, Map<Long, Long> past, String now) {
+        List<Long> points = new ArrayList<>(past.values());
+        int room = Math.clamp(columns - LABEL_COLUMNS, 1, CHART_COLUMNS_MAX);
+        List<Long> shown = points.subList(Math.max(0, points.size() - room), points.size());
+        long most = shown.stream().mapToLong(Long::longValue).max().orElse(0);
+        text.append(String.format(Locale.ROOT, "%-13s %8s  ", label, now));
+        shown.forEach(point -> text.append(HEIGHTS.charAt((int) (point * (HEIGHTS.length() - 1) / Math.max(1, most)))));
+        text.append('\n');
+    }
+
+    /** By time, over the nodes that tell of it; without the newest moment, of which not all have told. */
+    private Map<Long, Long> past(String figure, LongBinaryOperator together) {
+        TreeMap<Long, Long> sums = new TreeMap<>();
+        for (ClusterReport.Answer answer : report.answers()) {
+            NodeReport told = answer.told(HISTORY);
+            List<?> points = told.fields().get("figures") instanceof Map<?, ?> all
+                    && all.get(figure) instanceof List<?> list ? list : List.of();
+            for (int i = 0; i < points.size(); i++) {
+                long time = told.number("last") - told.number("step") * (points.size() - 1 - i);
+                if (points.get(i) instanceof Long value && value >= 0) {
+                    sums.merge(time, value, (a, b) -> together.applyAsLong(a, b));
+                }
+            }
+        }
+        if (report.answers().size() > 1 && sums.size() > 1) {
+            sums.pollLastEntry();
+        }
+        return sums;
+    }
+
+    private static long last(Map<Long, Long> past) {
+        return past.isEmpty() ? 0 : ((TreeMap<Long, Long>) past).lastEntry().getValue();
+    }
+
+    private void nodes() {
+        TextTable table = new TextTable(text("NODE", 0), text("ADDRESS", 0), number("LEADS", 0),
+                number("REQUESTS/S", 0), number("CLIENTS", 1), number("MEMORY", 0), number("PROCESS", 2),
+                number("CPU", 3), text("", 0));
+        for (int i = 0; i < report.answers().size(); i++) {
+            ClusterReport.Answer answer = report.answers().get(i);
+            NodeReport status = answer.report();
+            String name = Integer.toString(i + 1);
+            String address = answer.node().host() + ":" + answer.node().port();
+            if (status == null) {
+                table.row(name, address, "", "", "", "", "", "", "✕ " + answer.problem());
+                continue;
+            }
+            long leads = status.groups().stream().filter(group -> group.text("role").equals("leader")).count();
+            table.row(name, address, Long.toString(leads),
+                    String.format(Locale.ROOT, "%,d", newest(answer, "requests")),
+                    Long.toString(status.number("clients")), StatusTable.size(status.number("used-bytes")),
+                    StatusTable.size(status.number("resident-bytes")), newest(answer, "cpu-millis") / 10 + "%",
+                    StatusTable.problems(status));
+        }
+        text.append('\n').append(table.in(columns));
+    }
+
+    private static long newest(ClusterReport.Answer answer, String figure) {
+        return answer.told(HISTORY).fields().get("figures") instanceof Map<?, ?> all
+                && all.get(figure) instanceof List<?> points && !points.isEmpty()
+                && points.getLast() instanceof Long value ? Math.max(0, value) : 0;
+    }
+
+    private void groups() {
+        TextTable table = new TextTable(text("GROUP", 0), text("SLOTS", 1), text("LEADER", 0), number("KEYS", 0),
+                number("MEMORY", 0), number("LOG", 2), text("FOLLOWERS", 0));
+        for (ClusterReport.Lead lead : report.leads()) {
+            NodeReport group = lead.report();
+            String id = Integer.toString(lead.group().id());
+            String slots = StatusTable.slots(lead.group());
+            if (group == null || lead.leader() == null) {
+                table.row(id, slots, "✕ none", "", "", "", "no majority of its members answers");
+            } else {
+                table.row(id, slots, StatusTable.name(report, lead.leader().id()),
+                        String.format(Locale.ROOT, "%,d", group.number("keys")),
+                        StatusTable.size(group.number("used-bytes")), StatusTable.size(group.number("log-bytes")),
+                        StatusTable.followers(report, group));
+            }
+        }
+        text.append('\n').append(table.in(columns));
+    }
+
+    private void memory() {
+        Map<String, long[]> sums = new HashMap<>();
+        for (ClusterReport.Answer answer : report.answers()) {
+            if (answer.told(KEYS).fields().get("prefixes") instanceof List<?> prefixes) {
+                for (Object prefix : prefixes) {
+                    if (prefix instanceof List<?> row && row.get(1) instanceof Long keys
+                            && row.get(2) instanceof Long bytes) {
+                        long[] sum = sums.computeIfAbsent(shown(row.getFirst()), _ -> new long[2]);
+                        sum[0] += keys;
+                        sum[1] += bytes;
+                    }
+                }
+            }
+        }
+        TextTable table = new TextTable(text("KEYS THAT BEGIN WITH", 0), number("MEMORY", 0), number("KEYS", 0));
+        sums.entrySet().stream().sorted(Comparator.comparingLong(row -> -row.getValue()[1])).limit(LINES_MAX)
+                .forEach(row -> table.row(row.getKey(), StatusTable.size(row.getValue()[1]),
+                        String.format(Locale.ROOT, "%,d", row.getValue()[0])));
+        section(table, sums.isEmpty());
+    }
+
+    private void slow() {
+        TextTable table = new TextTable(text("SLOW", 0), number("TOOK", 0), text("MOST OF IT", 0), text("REQUEST", 0));
+        List<List<?>> all = newest(SLOW);
+        for (List<?> request : all) {
+            String most = request.get(2) instanceof Map<?, ?> steps ? steps.entrySet().stream()
+                    .max(Comparator.comparingLong(step -> step.getValue() instanceof Long value ? value : 0))
+                    .map(step -> step.getKey() + " " + micros(step.getValue() instanceof Long value ? value : 0))
+                    .orElse("") : "";
+            String words = request.get(3) instanceof List<?> list
+                    ? String.join(" ", list.stream().map(TopTable::shown).toList()) : "";
+            table.row(clock(request), micros(request.get(1) instanceof Long value ? value : 0), most, words);
+        }
+        section(table, all.isEmpty());
+    }
+
+    private void events() {
+        TextTable table = new TextTable(text("SINCE", 0), text("WHAT HAPPENED", 0));
+        List<List<?>> all = newest(EVENTS);
+        all.forEach(event -> table.row(clock(event), shown(event.get(2))));
+        section(table, all.isEmpty());
+    }
+
+    private void section(TextTable table, boolean empty) {
+        if (!empty) {
+            text.append('\n').append(table.in(columns));
+        }
+    }
+
+    /** What nodes have told with the time first, the newest of all. */
+    private List<List<?>> newest(int question) {
+        List<List<?>> all = new ArrayList<>();
+        for (int i = 0; i < report.answers().size(); i++) {
+            String here = "node " + (i + 1);
+            for (Object item : report.answers().get(i).list(question)) {
+                if (item instanceof List<?> row && row.size() > 2) {
+                    all.add(row.stream().map(value ->
+                            value instanceof String said ? said.replace("this node", here) : value).toList());
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(row -> row.getFirst() instanceof Long millis ? -millis : 0));
+        return all.subList(0, Math.min(LINES_MAX, all.size()));
+    }
+
+    private static String clock(List<?> row) {
+        return row.getFirst() instanceof Long millis
+                ? CLOCK.format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault())) : "";
+    }
+
+    private static String micros(long micros) {
+        return micros < 1_000 ? micros + " us" : String.format(Locale.ROOT, micros < 10_000 ? "%.1f ms" : "%.0f ms",
+                micros / 1e3);
+    }
+
+    /** Names are bytes of others: none of them moves a cursor. */
+    private static String shown(Object text) {
+        return String.valueOf(text).replaceAll("\\p{C}", "?");
+    }
+}

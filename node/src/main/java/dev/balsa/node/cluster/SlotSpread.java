@@ -1,0 +1,73 @@
+package dev.balsa.node.cluster;
+
+import dev.balsa.proto.slot.Slots;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Which slots have to move so that the groups that stay have as many each, and the others none. Functions. */
+public final class SlotSpread {
+    private SlotSpread() {}
+
+    /** Some slots of one group for another. */
+    public record Move(int source, int target, BitSet slots) {}
+
+    /** A group, how many slots it has, and how many it is to have. */
+    private static final class Share {
+        private final int group;
+        private final BitSet held;
+        private int count;
+        private int wished;
+
+        Share(int group, BitSet held) {
+            this.group = group;
+            this.held = held;
+            this.count = held.cardinality();
+        }
+    }
+
+    /**
+     * The fewest slots that do it; none if it is so.
+     *
+     * @param held the slots of each group, all of them together
+     * @param staying those that are to have slots
+     */
+    public static List<Move> of(SortedMap<Integer, BitSet> held, List<Integer> staying) {
+        List<Share> shares = new ArrayList<>();
+        held.forEach((group, slots) -> shares.add(new Share(group, slots)));
+        // Who has most keeps one more if it cannot be even.
+        List<Share> largest = shares.stream().filter(share -> staying.contains(share.group))
+                .sorted(Comparator.comparingInt(share -> -share.count)).toList();
+        int left = Slots.COUNT;
+        for (int i = 0; i < largest.size(); i++) {
+            largest.get(i).wished = Math.ceilDiv(left, largest.size() - i);
+            left -= largest.get(i).wished;
+        }
+        List<Move> moves = new ArrayList<>();
+        for (Share source : shares) {
+            BitSet surplus = behind(source.held, source.wished);
+            for (Share target : shares) {
+                int lacking = target.wished - target.count;
+                if (lacking > 0 && !surplus.isEmpty()) {
+                    BitSet later = behind(surplus, lacking);
+                    surplus.andNot(later);
+                    target.count += surplus.cardinality();
+                    moves.add(new Move(source.group, target.group, surplus));
+                    surplus = later;
+                }
+            }
+        }
+        return moves;
+    }
+
+    /** All but the first ones. */
+    private static BitSet behind(BitSet slots, int count) {
+        BitSet rest = (BitSet) slots.clone();
+        for (int i = 0; i < count && !rest.isEmpty(); i++) {
+            rest.clear(rest.nextSetBit(0));
+        }
+        return rest;
+    }
+}

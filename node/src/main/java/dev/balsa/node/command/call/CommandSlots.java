@@ -1,0 +1,234 @@
+package dev.balsa.node.command.call;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.Loans;
+import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which slots a command needs, and whether a group may run it: it must hold them all, and none may be lent. Only asked
+ * once slots have moved, or while some are lent. The same on every replica; stateless.
+ */
+public final class CommandSlots {
+    /** The group runs the command. */
+    public static final int HERE = -1;
+
+    private static final int SLOT_SHIFT = 33;
+
+    private CommandSlots() {}
+
+    /** Hears which slots a command needs. */
+    public interface Sink {
+        /** One that has keys of the command. */
+        void slot(int slot);
+
+        /** Any: it empties databases, or has them change places. */
+        void emptied();
+
+        /**
+         * Any: it goes through all keys.
+         *
+         * @param slot where it goes on; -1: it begins
+         */
+        void read(int slot);
+
+        /** One that is to leave the group from now on. */
+        default void leaves(int slot) {}
+    }
+
+    /** {@link #HERE}, or a slot that the group does not hold: leaving, away, or not here yet. */
+    public static int missing(CommandTable commands, Args args, SlotStates slots) {
+        Missing first = new Missing(slots);
+        find(commands, args, first);
+        return first.slot;
+    }
+
+    /** {@link #HERE}, or a slot that is lent and has keys of the command. */
+    public static int lent(CommandTable commands, Args args, Loans loans) {
+        if (loans.isEmpty()) {
+            return HERE;
+        }
+        Lent first = new Lent(loans);
+        find(commands, args, first);
+        return first.slot;
+    }
+
+    /**
+     * As {@link #missing} and {@link #lent}, for a command of an entry.
+     *
+     * @param version of the slots that the leader has looked at
+     */
+    public static int barred(CommandTable commands, Args args, Keyspace keyspace, int version) {
+        int slot = version == keyspace.slots().version() ? HERE : missing(commands, args, keyspace.slots());
+        return slot == HERE ? lent(commands, args, keyspace.loans()) : slot;
+    }
+
+    /** Tells all slots that a command needs. */
+    public static void find(CommandTable commands, Args args, Sink to) {
+        Command command = commands.find(args);
+        if (command == null) {
+            return;
+        }
+        switch (command.spec().name()) {
+            case "balsa|watch" -> ofKeys(args, 2, to);
+            case "balsa|full" -> find(commands, Settlement.tail(args, 2), to);
+            case "balsa|lend" -> ofLoan(args, to);
+            case "balsa|settle", "balsa|settlefree" -> ofSettlement(commands, args, to);
+            case "balsa|slots" -> ofFence(args, to);
+            case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
+                    : (int) (Scan.cursor(args, 1) >>> SLOT_SHIFT) & (Slots.COUNT - 1));
+            case "keys", "dbsize", "randomkey" -> to.read(HERE);
+            case "flushall", "flushdb", "swapdb" -> to.emptied();
+            default -> {
+                if (Transaction.isOne(command.spec())) {
+                    ofTransaction(commands, args, to);
+                } else {
+                    ofCommand(command, args, to);
+                }
+            }
+        }
+    }
+
+    private static void ofCommand(Command command, Args args, Sink to) {
+        // Keys of a malformed command mean nothing: it answers with its error wherever it is.
+        if (SpecTable.keys(command.spec(), args, _ -> {}) > 0) {
+            SpecTable.keys(command.spec(), args, i -> to.slot(Slots.slot(args, i)));
+        }
+    }
+
+    private static void ofKeys(Args args, int from, Sink to) {
+        for (int i = from; i < args.count(); i++) {
+            to.slot(Slots.slot(args, i));
+        }
+    }
+
+    private static void ofTransaction(CommandTable commands, Args args, Sink to) {
+        Transaction transaction = new Transaction();
+        if (transaction.open(args, Integer.MAX_VALUE)) {
+            Args inner = new Args();
+            while (transaction.next(inner)) {
+                find(commands, inner, to);
+            }
+        }
+    }
+
+    // -- keys on loan ---------------------------------------------------------------------------------------------
+
+    private static void ofLoan(Args args, Sink to) {
+        int from = keysOfLoan(args);
+        if (from > 0) {
+            ofKeys(args, from, to);
+        }
+    }
+
+    /** Where the keys of BALSA LEND begin that are to be lent; 0: it is malformed. */
+    public static int keysOfLoan(Args args) {
+        long watched = args.count() > 6 ? args.number(5) : -1;
+        long from = 6 + watched * 3;
+        return watched < 0 || watched > args.count() || from >= args.count() ? 0 : (int) from;
+    }
+
+    /** Those of the command inside that this group holds itself. */
+    private static void ofSettlement(CommandTable commands, Args args, Sink to) {
+        Settlement settlement;
+        try {
+            settlement = Settlement.of(args, Integer.MAX_VALUE);
+        } catch (IllegalArgumentException malformed) {
+            return;
+        }
+        BitSet guests = new BitSet();
+        for (int i = 0; i < settlement.keys(); i++) {
+            guests.set(Slots.slot(args, settlement.keyAt(i)));
+        }
+        find(commands, settlement.command(), new Sink() {
+            @Override
+            public void slot(int slot) {
+                if (!guests.get(slot)) {
+                    to.slot(slot);
+                }
+            }
+
+            @Override
+            public void emptied() {
+                to.emptied();
+            }
+
+            @Override
+            public void read(int slot) {
+                to.read(slot);
+            }
+        });
+    }
+
+    private static void ofFence(Args args, Sink to) {
+        if (args.count() == 6 && args.is(2, "FENCE")) {
+            try {
+                Slots.parse(args.text(5)).stream().forEach(to::leaves);
+            } catch (IllegalArgumentException malformed) {
+                // It is refused when it runs.
+                return;
+            }
+        }
+    }
+
+    private static final class Missing implements Sink {
+        private final SlotStates slots;
+        private int slot = HERE;
+
+        Missing(SlotStates slots) {
+            this.slots = slots;
+        }
+
+        @Override
+        public void slot(int needed) {
+            slot = slot != HERE || slots.holds(needed) ? slot : needed;
+        }
+
+        /** What is on its way keeps its keys until it is known whose they are. */
+        @Override
+        public void emptied() {
+            SlotStates.@Nullable Departure leaving = slots.departure();
+            slot = slot != HERE || leaving == null ? slot : leaving.slots().nextSetBit(0);
+        }
+
+        @Override
+        public void read(int from) {
+            if (from != HERE) {
+                slot(from);
+            }
+        }
+    }
+
+    private static final class Lent implements Sink {
+        private final Loans loans;
+        private int slot = HERE;
+
+        Lent(Loans loans) {
+            this.loans = loans;
+        }
+
+        @Override
+        public void slot(int needed) {
+            slot = slot != HERE || !loans.isLent(needed) ? slot : needed;
+        }
+
+        @Override
+        public void leaves(int leaving) {
+            slot(leaving);
+        }
+
+        @Override
+        public void emptied() {
+            slot = slot != HERE ? slot : loans.anyLent();
+        }
+
+        @Override
+        public void read(int from) {
+            emptied();
+        }
+    }
+}

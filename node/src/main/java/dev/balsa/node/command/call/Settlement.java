@@ -1,0 +1,100 @@
+package dev.balsa.node.command.call;
+
+import dev.balsa.proto.resp.Args;
+
+/*
+ *     BALSA SETTLE  id began protocol  keys values  (lender key)   (database key deadline value)   command
+ *                   2  3     4         5    6       * keys         * values
+ */
+
+/** A command that runs with keys of other groups, and those keys. Immutable; valid as long as its arguments. */
+public final class Settlement {
+    private static final int KEYS_AT = 7;
+    private static final int KEY_WORDS = 2;
+    /** What a value takes: its database, key, deadline and itself. */
+    public static final int VALUE_WORDS = 4;
+
+    private final Args args;
+    private final int keys;
+    private final int valuesAt;
+    private final int commandAt;
+
+    private Settlement(Args args, int keys, int valuesAt, int commandAt) {
+        this.args = args;
+        this.keys = keys;
+        this.valuesAt = valuesAt;
+        this.commandAt = commandAt;
+    }
+
+    /** Whether a command of an entry is one. */
+    public static boolean isOne(String name) {
+        return name.startsWith("balsa|settle");
+    }
+
+    /**
+     * Reads it.
+     *
+     * @throws IllegalArgumentException if it is none that a front would make
+     */
+    public static Settlement of(Args args, int databases) {
+        long keys = args.count() > KEYS_AT ? args.number(5) : -1;
+        long values = args.count() > KEYS_AT ? args.number(6) : -1;
+        long valuesAt = KEYS_AT + keys * KEY_WORDS;
+        long commandAt = valuesAt + values * VALUE_WORDS;
+        if (keys < 0 || values < 0 || keys > args.count() || values > args.count() || commandAt >= args.count()) {
+            throw new IllegalArgumentException("malformed command with keys of several groups");
+        }
+        for (long at = valuesAt; at < commandAt; at += VALUE_WORDS) {
+            number(args, (int) at, databases - 1L);
+            number(args, (int) at + 2, Long.MAX_VALUE);
+        }
+        for (int i = 0; i < keys; i++) {
+            number(args, KEYS_AT + i * KEY_WORDS, Integer.MAX_VALUE);
+        }
+        return new Settlement(args, (int) keys, (int) valuesAt, (int) commandAt);
+    }
+
+    /** A number of a command between servers. */
+    public static long number(Args args, int at, long most) {
+        long number = args.number(at);
+        if (number < 0 || number > most) {
+            throw new IllegalArgumentException("'" + args.text(at) + "' is no number from 0 to " + most);
+        }
+        return number;
+    }
+
+    /** How many keys were lent. */
+    int keys() {
+        return keys;
+    }
+
+    /** Where the name of lent key {@code i} stands; its lender is before it. */
+    public int keyAt(int i) {
+        return KEYS_AT + i * KEY_WORDS + 1;
+    }
+
+    /** Where the values begin. */
+    public int valuesAt() {
+        return valuesAt;
+    }
+
+    /** Where they end. */
+    public int valuesEnd() {
+        return commandAt;
+    }
+
+    /** The command. */
+    public Args command() {
+        return tail(args, commandAt);
+    }
+
+    /** The arguments from one on, in the same bytes. */
+    static Args tail(Args args, int from) {
+        Args tail = new Args();
+        tail.reset(args.array());
+        for (int i = from; i < args.count(); i++) {
+            tail.add(args.offset(i), args.length(i));
+        }
+        return tail;
+    }
+}

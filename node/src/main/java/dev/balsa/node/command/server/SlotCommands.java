@@ -1,0 +1,240 @@
+package dev.balsa.node.command.server;
+
+import static dev.balsa.node.command.call.Row.write;
+import static dev.balsa.proto.command.CommandFlag.DENYOOM;
+import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
+import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.Row;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/*
+ * Slots go from group to group by entries of both logs, which SlotStates explains:
+ *
+ *     to both       BALSA SLOTS SHOW
+ *     to the source BALSA SLOTS ORDER own target slots   BALSA SLOTS CANCEL
+ *                   BALSA SLOTS FENCE attempt target slots
+ *                   BALSA SLOTS GIVEN attempt            BALSA SLOTS KEPT attempt
+ *     to the target BALSA SLOTIN TAKE own source attempt turn slots
+ *                   BALSA SLOTIN PUT source attempt piece       [database key deadline value] ...
+ *                   BALSA SLOTS OWN source attempt piece marks time [database key deadline value] ...
+ *                   BALSA SLOTS REFUSE source attempt    BALSA SLOTS END own
+ *
+ * `own` are the slots that the group was founded with: they count if none has ever moved. An empty value: the key is
+ * gone.
+ */
+
+/** What makes slots move from group to group. Stateless. */
+public final class SlotCommands {
+    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal()
+            .doc("7.2.0", "O(N), N = keys that change", "Moves slots from group to group.");
+    static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = keys", "Brings keys of slots that move to this group.");
+
+    private static final int ENTRY_WORDS = 4;
+
+    private SlotCommands() {}
+
+    private static void slots(Call call) {
+        try {
+            run(call);
+        } catch (IllegalArgumentException malformed) {
+            call.reply().error("ERR " + malformed.getMessage());
+        }
+    }
+
+    private static void run(Call call) {
+        Args args = call.args();
+        SlotStates slots = call.keyspace().slots();
+        switch (args.count() + args.text(2).toUpperCase(Locale.ROOT)) {
+            case "3SHOW" -> show(call);
+            case "6ORDER" -> order(call);
+            case "3CANCEL" -> {
+                slots.cancel();
+                call.reply().ok();
+            }
+            case "4END" -> {
+                slots.begin(Slots.parse(args.text(3)));
+                // A lender may still have to ask what became of a command here.
+                call.reply().integer(call.keyspace().loans().settled().isEmpty() && slots.end() ? 1 : 0);
+            }
+            case "6FENCE" -> fence(call);
+            case "4GIVEN" -> given(call);
+            case "4KEPT" -> call.reply().integer(slots.kept(number(args, 3)) ? 1 : 0);
+            case "5REFUSE" -> say(call, slots.refuse((int) number(args, 3), number(args, 4)));
+            default -> {
+                if (args.count() >= 8 && args.is(2, "OWN")) {
+                    own(call);
+                } else {
+                    call.reply().error(CommandError.SYNTAX);
+                }
+            }
+        }
+    }
+
+    private static long number(Args args, int i) {
+        return Math.max(0, args.number(i));
+    }
+
+    private static void say(Call call, SlotStates.Outcome outcome) {
+        call.reply().simple(outcome.name());
+    }
+
+    private static void show(Call call) {
+        SlotStates slots = call.keyspace().slots();
+        List<String> words = new ArrayList<>();
+        words.add(Integer.toString(slots.version()));
+        words.add(Slots.text(slots.held()));
+        words.add(Slots.text(slots.coming()));
+        words.add(slots.departure() == null ? "" : Slots.text(slots.departure().slots()));
+        for (Map.Entry<Integer, BitSet> order : slots.orders().entrySet()) {
+            words.add(order.getKey().toString());
+            words.add(Slots.text(order.getValue()));
+        }
+        call.reply().array(words.size());
+        words.forEach(call.reply()::bulk);
+    }
+
+    // -- the source -----------------------------------------------------------------------------------------------
+
+    private static void order(Call call) {
+        Args args = call.args();
+        SlotStates slots = call.keyspace().slots();
+        BitSet own = Slots.parse(args.text(3));
+        BitSet wished = Slots.parse(args.text(5));
+        if (call.keyspace().source().isFollowed()) {
+            call.reply().error("ERR the cluster follows another server: slots can move when that has ended");
+            return;
+        }
+        if (slots.version() == 0 && !own.intersects(wished)) {
+            call.reply().integer(0);
+            return;
+        }
+        slots.begin(own);
+        int target = (int) number(args, 4);
+        if (slots.order(target, wished)) {
+            BitSet ordered = slots.orders().getOrDefault(target, new BitSet());
+            call.reply().integer(ordered.cardinality());
+        } else {
+            call.reply().error("ERR some of these slots are on their way to another group: cancel that first");
+        }
+    }
+
+    private static void fence(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        BitSet leaving = Slots.parse(args.text(5));
+        boolean done = keyspace.slots().fence(number(args, 3), (int) number(args, 4), leaving);
+        if (done) {
+            keyspace.waiters().moveAway(leaving);
+            keyspace.readers().moveAway(leaving);
+        }
+        call.reply().integer(done ? 1 : 0);
+    }
+
+    private static void given(Call call) {
+        SlotStates slots = call.keyspace().slots();
+        SlotStates.Departure gone = slots.departure();
+        boolean done = slots.given(number(call.args(), 3));
+        if (done && gone != null) {
+            call.keyspace().marks().leave(gone.slots());
+        }
+        call.reply().integer(done ? 1 : 0);
+    }
+
+    // -- the target -----------------------------------------------------------------------------------------------
+
+    private static void slotIn(Call call) {
+        Args args = call.args();
+        if (args.count() == 8 && args.is(2, "TAKE")) {
+            take(call);
+        } else if (args.is(2, "PUT") && (args.count() - 6) % ENTRY_WORDS == 0) {
+            SlotStates slots = call.keyspace().slots();
+            int source = (int) number(args, 3);
+            int piece = (int) number(args, 5);
+            boolean next = slots.takes(source, number(args, 4), piece);
+            if (next) {
+                put(call, 6);
+            }
+            call.reply().integer(next || slots.has(source, number(args, 4), piece) ? 1 : 0);
+        } else {
+            call.reply().error(CommandError.SYNTAX);
+        }
+    }
+
+    // Replies how many slots the group has by now, -1: the attempt does not begin.
+    private static void take(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        BitSet coming = Slots.parse(args.text(7));
+        keyspace.slots().begin(Slots.parse(args.text(3)));
+        boolean taken = !keyspace.source().isFollowed()
+                && keyspace.slots().take((int) number(args, 4), number(args, 5), (int) number(args, 6), coming);
+        if (taken) {
+            keyspace.slots().sweep(coming, keyspace::removeKeys);
+        }
+        call.reply().integer(taken ? keyspace.slots().held().cardinality() : -1);
+    }
+
+    private static void put(Call call, int from) {
+        Args args = call.args();
+        for (int i = from; i < args.count(); i += ENTRY_WORDS) {
+            Database database = call.keyspace().database((int) number(args, i));
+            byte[] key = args.copy(i + 1);
+            if (args.length(i + 3) == 0) {
+                database.remove(key, 0, key.length);
+                continue;
+            }
+            DumpPayload.Restored restored = DumpPayload.restore(
+                    args.array(), args.offset(i + 3), args.length(i + 3), database, key, number(args, i + 2));
+            if (restored != DumpPayload.Restored.DONE) {
+                throw new IllegalStateException("a value that moves cannot be read: " + restored);
+            }
+        }
+    }
+
+    private static void own(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        int source = (int) number(args, 3);
+        long attempt = number(args, 4);
+        // One that comes again, or behind a gap, changes nothing.
+        if (!keyspace.slots().takes(source, attempt, (int) number(args, 5))) {
+            say(call, keyspace.slots().refuse(source, attempt));
+            return;
+        }
+        put(call, 8);
+        keyspace.marks().raise(number(args, 6));
+        settle(keyspace, number(args, 7));
+        say(call, keyspace.slots().own(source, attempt));
+    }
+
+    /** What was dead for clients of the source stays dead, also where this group's time is behind. */
+    private static void settle(Keyspace keyspace, long sourceMillis) {
+        long now = keyspace.logMillis();
+        if (sourceMillis <= now) {
+            return;
+        }
+        keyspace.time(sourceMillis, sourceMillis);
+        BitSet coming = keyspace.slots().coming();
+        for (int i = 0; i < keyspace.databases(); i++) {
+            for (int slot = coming.nextSetBit(0); slot >= 0; slot = coming.nextSetBit(slot + 1)) {
+                keyspace.database(i).settle(slot);
+            }
+        }
+        keyspace.time(now, now);
+    }
+}

@@ -1,0 +1,287 @@
+package dev.balsa.node.engine.shared;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * A command whose keys belong to several groups runs in one of them, its home, which borrows the keys of the others.
+ * The home's log is the only judge of what becomes of it:
+ *
+ *     lender   free ─ LEND ─ lent ──────────────────── RETURN ─ free      with the new values, or as it was
+ *     home                         SETTLE ─ settled ─────────── forgotten
+ *                                  (or CANCEL ─ void: a SETTLE that comes later does nothing)
+ *
+ * A slot is lent as a whole: what touches any of its keys waits meanwhile. Lenders are asked in the order of their ids,
+ * and the home is the last of them. So whoever waits for a slot holds only slots of groups before that one, and nobody
+ * waits in a circle.
+ *
+ * If the front that has begun it is gone, the lender asks the home for the outcome, which is either there or can never
+ * come about: CANCEL writes down that the command is void. Such a mark is needed as long as a SETTLE may be under way.
+ * Each says which time the home's log had before the first key was lent; an old one is refused, and marks outlive that.
+ */
+
+/** What a group has lent, and what became of commands with keys of others: replicated. Owned by the engine thread. */
+public final class Loans {
+    /** A SETTLE that began so long ago, by the log's time, does nothing. */
+    private static final long SETTLE_MAX_MILLIS = 1_800_000;
+    private static final long VOID_MILLIS = 2 * SETTLE_MAX_MILLIS;
+    /** Longer replies are not kept for a front that has not heard them. */
+    public static final int REPLY_MAX_BYTES = 64 << 10;
+
+    private final LinkedHashMap<Long, Loan> lent = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Outcome> settled = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Long> voids = new LinkedHashMap<>();
+    private final BitSet slots = new BitSet();
+    private final Guests guests = new Guests();
+    private boolean seen;
+    private boolean passedOver;
+    private long changes;
+
+    private record Loan(int home, BitSet slots) {}
+
+    /**
+     * A key of another group that the command has changed.
+     *
+     * @param value as DUMP has it; empty: the key is gone
+     */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    public record Change(int lender, int database, byte[] key, long deadlineMillis, byte[] value) {}
+
+    /**
+     * What became of a command.
+     *
+     * @param lenders the groups whose slots are lent to it
+     * @param reply of the command, as RESP; null: it was too long
+     */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    public record Outcome(List<Integer> lenders, List<Change> changes, byte @Nullable [] reply) {}
+
+    /** Whether there ever was any: then every member can read such entries. */
+    public boolean seen() {
+        return seen;
+    }
+
+    /** Counts what changes in what is lent; for who waits for it, no part of the state. */
+    public long changes() {
+        return changes;
+    }
+
+    // -- the lender -----------------------------------------------------------------------------------------------
+
+    /** Whether nothing is lent. */
+    public boolean isEmpty() {
+        return lent.isEmpty();
+    }
+
+    /** Whether a slot is lent: no command may touch its keys. */
+    public boolean isLent(int slot) {
+        return slots.get(slot);
+    }
+
+    /** Whether any of these slots is. */
+    public boolean isAnyLent(BitSet of) {
+        return slots.intersects(of);
+    }
+
+    /** One of the slots that are lent; -1: there is none. */
+    public int anyLent() {
+        return slots.nextSetBit(0);
+    }
+
+    /** Lends slots, none of which is lent, to a command that runs in another group; false if it has some already. */
+    public boolean lend(long id, int home, BitSet wanted) {
+        seen = true;
+        if (lent.containsKey(id) || isAnyLent(wanted)) {
+            return false;
+        }
+        lent.put(id, new Loan(home, (BitSet) wanted.clone()));
+        slots.or(wanted);
+        changes++;
+        return true;
+    }
+
+    /** Ends a loan; false if there is none. */
+    public boolean giveBack(long id) {
+        Loan loan = lent.remove(id);
+        if (loan == null) {
+            return false;
+        }
+        slots.andNot(loan.slots);
+        changes++;
+        return true;
+    }
+
+    /** The commands that have borrowed here, each with its home. */
+    public SortedMap<Long, Integer> homes() {
+        TreeMap<Long, Integer> homes = new TreeMap<>();
+        lent.forEach((id, loan) -> homes.put(id, loan.home));
+        return homes;
+    }
+
+    /**
+     * Somebody who waits could not be served, because it needs a slot that is lent.
+     *
+     * @param everywhere whether it waits on every replica
+     */
+    public void passOver(boolean everywhere) {
+        passedOver |= everywhere;
+    }
+
+    /** Whether there was such a one since this was asked last. */
+    public boolean takePassedOver() {
+        boolean was = passedOver;
+        passedOver = false;
+        return was;
+    }
+
+    /** Keys of other groups that are here while a command runs; no part of the state. */
+    public Guests guests() {
+        return guests;
+    }
+
+    // -- the home -------------------------------------------------------------------------------------------------
+
+    /**
+     * Whether a command may run that has borrowed keys.
+     *
+     * @param beganMillis log time of this group before it borrowed the first
+     */
+    public boolean maySettle(long id, long beganMillis, long nowMillis) {
+        seen = true;
+        return !settled.containsKey(id) && !voids.containsKey(id) && nowMillis - beganMillis < SETTLE_MAX_MILLIS;
+    }
+
+    /** The command has run. */
+    public void settle(long id, Outcome outcome) {
+        settled.put(id, outcome);
+    }
+
+    /** What became of the command; null: it has not run, and never will. */
+    public @Nullable Outcome outcome(long id, long nowMillis) {
+        seen = true;
+        Outcome outcome = settled.get(id);
+        if (outcome == null) {
+            voids.values().removeIf(since -> nowMillis - since > VOID_MILLIS);
+            voids.putIfAbsent(id, nowMillis);
+        }
+        return outcome;
+    }
+
+    /** Every lender has its keys back. */
+    public void forget(long id) {
+        settled.remove(id);
+    }
+
+    /** Commands whose lenders may not have their keys back yet; not to be changed. */
+    public Map<Long, Outcome> settled() {
+        return settled;
+    }
+
+    // -- in a snapshot --------------------------------------------------------------------------------------------
+
+    /** Everything for {@link #restore}; empty if there was never anything. */
+    public byte[] toBytes() {
+        if (!seen) {
+            return new byte[0];
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeBoolean(passedOver);
+            out.writeInt(lent.size());
+            for (Map.Entry<Long, Loan> one : lent.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeInt(one.getValue().home);
+                write(one.getValue().slots.toByteArray(), out);
+            }
+            out.writeInt(voids.size());
+            for (Map.Entry<Long, Long> one : voids.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeLong(one.getValue());
+            }
+            out.writeInt(settled.size());
+            for (Map.Entry<Long, Outcome> one : settled.entrySet()) {
+                out.writeLong(one.getKey());
+                write(one.getValue(), out);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot fail", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(Outcome outcome, DataOutputStream out) throws IOException {
+        out.writeInt(outcome.lenders.size());
+        for (int lender : outcome.lenders) {
+            out.writeInt(lender);
+        }
+        out.writeInt(outcome.changes.size());
+        for (Change change : outcome.changes) {
+            out.writeInt(change.lender);
+            out.writeInt(change.database);
+            write(change.key, out);
+            out.writeLong(change.deadlineMillis);
+            write(change.value, out);
+        }
+        out.writeBoolean(outcome.reply != null);
+        if (outcome.reply != null) {
+            write(outcome.reply, out);
+        }
+    }
+
+    private static void write(byte[] text, DataOutputStream out) throws IOException {
+        out.writeInt(text.length);
+        out.write(text);
+    }
+
+    /** Takes over what {@link #toBytes} gave. */
+    public void restore(byte[] from) {
+        seen = true;
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(from))) {
+            passedOver = in.readBoolean();
+            for (int i = in.readInt(); i > 0; i--) {
+                long id = in.readLong();
+                Loan loan = new Loan(in.readInt(), BitSet.valueOf(read(in)));
+                lent.put(id, loan);
+                slots.or(loan.slots);
+            }
+            for (int i = in.readInt(); i > 0; i--) {
+                voids.put(in.readLong(), in.readLong());
+            }
+            for (int i = in.readInt(); i > 0; i--) {
+                settled.put(in.readLong(), readOutcome(in));
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("no loans", e);
+        }
+    }
+
+    private static Outcome readOutcome(DataInputStream in) throws IOException {
+        List<Integer> lenders = new ArrayList<>();
+        for (int i = in.readInt(); i > 0; i--) {
+            lenders.add(in.readInt());
+        }
+        List<Change> changed = new ArrayList<>();
+        for (int i = in.readInt(); i > 0; i--) {
+            changed.add(new Change(in.readInt(), in.readInt(), read(in), in.readLong(), read(in)));
+        }
+        return new Outcome(lenders, changed, in.readBoolean() ? read(in) : null);
+    }
+
+    private static byte[] read(DataInputStream in) throws IOException {
+        byte[] text = new byte[in.readInt()];
+        in.readFully(text);
+        return text;
+    }
+}

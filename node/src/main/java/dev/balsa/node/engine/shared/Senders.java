@@ -1,0 +1,316 @@
+package dev.balsa.node.engine.shared;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * The problem: a front has sent writes to a leader that died, and nobody has told it what became of them. Sent again,
+ * they would take effect twice; given up, their clients hear nothing. The log knows: so a front's link numbers its
+ * writes, and what they were answered is state of the group until the front has surely heard it.
+ *
+ *     OPEN id         a link begins; without this its numbers mean nothing
+ *     a write         of an open sender runs, and its reply is kept under its number; of any other it does nothing
+ *     RESUME id       the sender has ended, and the answer says which of its numbers have run, with their replies
+ *
+ * RESUME is an entry like every other. So it is answered by who really leads, what stands before it in the log has
+ * been applied by then, and what comes after it (from a leader's queue, or out of a socket that was read late) is
+ * of a sender that has ended. What has not run can therefore be sent anew, under the numbers of another link.
+ *
+ * Replies are kept in two generations: when the younger one is full, the older one is dropped. A link never has as many
+ * unanswered writes as one generation holds; if it has, the outcome of the oldest is unknown. Equal replies of
+ * following numbers are kept once: what SET answers takes no room.
+ *
+ *     keep: O(length); resume: O(kept); a write without a number: one comparison
+ */
+
+/** Who numbers its writes, and what they were answered: part of the replicated state. Owned by the engine thread. */
+public final class Senders {
+    /** Longer replies are not kept. */
+    private static final int REPLY_MAX_BYTES = 64 << 10;
+    private static final int GENERATION_COMMANDS = 8192;
+    private static final int GENERATION_BYTES = 1 << 20;
+    /** Who has said nothing for so long will not ask any more. */
+    private static final long AGE_MAX_MILLIS = 600_000;
+    private static final int LOST = -1;
+
+    private final LinkedHashMap<Long, Sender> all = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Waiting> waiting = new LinkedHashMap<>();
+    private boolean seen;
+
+    /** Whose command waits, and its number. */
+    private record Waiting(long sender, long number) {}
+
+    /** Hears which numbers have run. */
+    public interface Replies {
+        /** @param reply null: it is not kept */
+        void ran(long number, byte @Nullable [] reply);
+    }
+
+    /** Replies in the order in which they were given: number (8), how many follow it (4), length (4), bytes. */
+    private static final class Generation {
+        private static final VarHandle LONG =
+                MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+        private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+        private static final int MORE_AT = 8;
+        private static final int SIZE_AT = 12;
+        private static final int HEAD = 16;
+
+        private byte[] bytes = new byte[64];
+        private int length;
+        private int last = -1;
+        private int commands;
+        private long highest;
+
+        boolean isFull() {
+            return commands >= GENERATION_COMMANDS || length >= GENERATION_BYTES;
+        }
+
+        void clear() {
+            bytes = bytes.length > 2 * GENERATION_BYTES ? new byte[64] : bytes;
+            length = 0;
+            last = -1;
+            commands = 0;
+            highest = 0;
+        }
+
+        void add(long number, byte[] reply, int size) {
+            commands++;
+            highest = Math.max(highest, number);
+            if (last >= 0 && repeats(number, reply, size)) {
+                return;
+            }
+            int needed = length + HEAD + Math.max(0, size);
+            if (needed > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
+            }
+            last = length;
+            LONG.set(bytes, length, number);
+            INT.set(bytes, length + MORE_AT, 0);
+            INT.set(bytes, length + SIZE_AT, size);
+            if (size > 0) {
+                System.arraycopy(reply, 0, bytes, length + HEAD, size);
+            }
+            length = needed;
+        }
+
+        /** Whether the number follows the last one and was answered as that was: then it is noted there. */
+        private boolean repeats(long number, byte[] reply, int size) {
+            int more = (int) INT.get(bytes, last + MORE_AT) + 1;
+            if ((int) INT.get(bytes, last + SIZE_AT) != size || (long) LONG.get(bytes, last) + more != number
+                    || size > 0 && !Arrays.equals(bytes, last + HEAD, last + HEAD + size, reply, 0, size)) {
+                return false;
+            }
+            INT.set(bytes, last + MORE_AT, more);
+            return true;
+        }
+
+        void tell(long from, Replies to) {
+            ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
+            while (in.hasRemaining()) {
+                long first = in.getLong();
+                int more = in.getInt();
+                int size = in.getInt();
+                byte[] reply = size == LOST ? null : new byte[size];
+                if (reply != null) {
+                    in.get(reply);
+                }
+                for (long number = Math.max(first, from); number <= first + more; number++) {
+                    to.ran(number, reply);
+                }
+            }
+        }
+
+        int savedBytes() {
+            return 3 * Integer.BYTES + Long.BYTES + length;
+        }
+
+        void save(ByteBuffer to) {
+            to.putInt(commands).putLong(highest).putInt(last).putInt(length).put(bytes, 0, length);
+        }
+
+        static Generation restored(ByteBuffer from) {
+            Generation made = new Generation();
+            made.commands = from.getInt();
+            made.highest = from.getLong();
+            made.last = from.getInt();
+            made.length = from.getInt();
+            made.bytes = new byte[Math.max(64, made.length)];
+            from.get(made.bytes, 0, made.length);
+            return made;
+        }
+    }
+
+    /** One link of a front. */
+    public static final class Sender {
+        private final long id;
+        private final int protocol;
+        private boolean ended;
+        private long lastMillis;
+        /** What is kept of numbers up to this one is not all that has run. */
+        private long forgotten;
+        private Generation younger = new Generation();
+        private Generation older = new Generation();
+
+        private Sender(long id, int protocol, long nowMillis) {
+            this.id = id;
+            this.protocol = protocol;
+            this.lastMillis = nowMillis;
+        }
+
+        /** Whether it is the one with this id, and its writes count. */
+        public boolean is(long wanted) {
+            return id == wanted && !ended;
+        }
+
+        /** The RESP version of its replies. */
+        public int protocol() {
+            return protocol;
+        }
+
+        /**
+         * A write of its has run.
+         *
+         * @param length of the reply; -1: there was no room for it
+         */
+        public void ran(long number, byte[] reply, int length, long nowMillis) {
+            if (younger.isFull()) {
+                forgotten = Math.max(forgotten, older.highest);
+                Generation dropped = older;
+                older = younger;
+                younger = dropped;
+                younger.clear();
+            }
+            younger.add(number, reply, length > REPLY_MAX_BYTES ? LOST : length);
+            lastMillis = nowMillis;
+        }
+
+        private int savedBytes() {
+            return 3 * Long.BYTES + 2 + older.savedBytes() + younger.savedBytes();
+        }
+
+        private void save(ByteBuffer to) {
+            to.putLong(id).put((byte) protocol).put((byte) (ended ? 1 : 0)).putLong(lastMillis).putLong(forgotten);
+            older.save(to);
+            younger.save(to);
+        }
+
+        private static Sender restored(ByteBuffer from) {
+            long id = from.getLong();
+            int protocol = from.get();
+            boolean ended = from.get() != 0;
+            Sender made = new Sender(id, protocol, from.getLong());
+            made.ended = ended;
+            made.forgotten = from.getLong();
+            made.older = Generation.restored(from);
+            made.younger = Generation.restored(from);
+            return made;
+        }
+    }
+
+    /** Whether there ever was one: then every member can read what they send. */
+    public boolean seen() {
+        return seen;
+    }
+
+    /** A sender begins; false if there was one with this id. */
+    public boolean open(long id, int protocol, long nowMillis) {
+        seen = true;
+        all.values().removeIf(sender -> sender.lastMillis + AGE_MAX_MILLIS < nowMillis && !isAwaited(sender.id));
+        return all.putIfAbsent(id, new Sender(id, protocol, nowMillis)) == null;
+    }
+
+    private boolean isAwaited(long sender) {
+        return !waitersOf(sender).isEmpty();
+    }
+
+    /** The sender with this id, null if its writes do not count. */
+    public @Nullable Sender find(long id) {
+        Sender found = all.get(id);
+        return found == null || found.ended ? null : found;
+    }
+
+    /**
+     * No write of the sender counts from now on.
+     *
+     * @param from the first number that is asked for
+     * @return the highest number of which nobody knows any more whether it has run; -1: there is no such sender
+     */
+    public long resume(long id, long from, long nowMillis, Replies to) {
+        Sender sender = all.get(id);
+        if (sender == null) {
+            return -1;
+        }
+        sender.ended = true;
+        sender.lastMillis = nowMillis;
+        sender.older.tell(from, to);
+        sender.younger.tell(from, to);
+        return sender.forgotten;
+    }
+
+    // -- commands that wait ---------------------------------------------------------------------------------------
+
+    /** A command of a sender waits, as this waiter. */
+    public void waits(long waiter, Sender sender, long number) {
+        waiting.put(waiter, new Waiting(sender.id, number));
+    }
+
+    /** Who has sent the waiter's command; null: nobody who numbers. */
+    public @Nullable Sender senderOf(long waiter) {
+        Waiting one = waiting.isEmpty() ? null : waiting.get(waiter);
+        return one == null ? null : all.get(one.sender);
+    }
+
+    /** The waiter waits no longer; returns the number of its command. After {@link #senderOf} has found somebody. */
+    public long waited(long waiter) {
+        Waiting one = waiting.remove(waiter);
+        return one == null ? 0 : one.number;
+    }
+
+    /** The waiters of a sender. */
+    public List<Long> waitersOf(long sender) {
+        List<Long> ids = new ArrayList<>();
+        waiting.forEach((waiter, one) -> {
+            if (one.sender == sender) {
+                ids.add(waiter);
+            }
+        });
+        return ids;
+    }
+
+    // -- in a snapshot --------------------------------------------------------------------------------------------
+
+    /** Everything, for a snapshot; empty if there was never a sender. */
+    public byte[] toBytes() {
+        if (!seen) {
+            return new byte[0];
+        }
+        long size = Integer.BYTES + 3L * Long.BYTES * waiting.size();
+        for (Sender sender : all.values()) {
+            size += sender.savedBytes();
+        }
+        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(size)).putInt(waiting.size());
+        waiting.forEach((waiter, one) -> to.putLong(waiter).putLong(one.sender).putLong(one.number));
+        all.values().forEach(sender -> sender.save(to));
+        return to.array();
+    }
+
+    /** Takes over what {@link #toBytes} gave. */
+    public void restore(byte[] from) {
+        seen = true;
+        ByteBuffer in = ByteBuffer.wrap(from);
+        for (int left = in.getInt(); left > 0; left--) {
+            waiting.put(in.getLong(), new Waiting(in.getLong(), in.getLong()));
+        }
+        while (in.hasRemaining()) {
+            Sender sender = Sender.restored(in);
+            all.put(sender.id, sender);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package dev.balsa.node.lending;
+
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
+import dev.balsa.node.engine.shared.Loans;
+import dev.balsa.node.engine.shared.Loans.Change;
+import dev.balsa.node.engine.shared.Loans.Outcome;
+import dev.balsa.node.engine.shared.SharedMap;
+import dev.balsa.node.moving.Groups;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the loans of the groups that this node leads, as {@link Loans} explains: a front that began a command
+ * may be gone, and what it has borrowed must come back. It keeps nothing that the next leader would need. Called by one
+ * thread; what it begins runs on others.
+ */
+public final class LoanSteward {
+    private static final Logger LOG = LoggerFactory.getLogger(LoanSteward.class);
+    /** A front that lives is done long before. */
+    private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CHANGE_WORDS = 5;
+    private static final int SELDOM = 16;
+
+    private final List<HostedGroup> hosted;
+    private final Groups groups;
+    private final Set<Integer> busy = ConcurrentHashMap.newKeySet();
+    /** When a command was first seen in a group that this node leads. */
+    private final Map<Place, Long> seen = new HashMap<>();
+    private int looks;
+
+    private record Place(int group, long id) {}
+
+    /** What a group has lent, and what has run there. */
+    private record Seen(SortedMap<Long, Integer> homes, SortedMap<Long, Outcome> settled) {
+        static Seen of(Loans loans) {
+            return new Seen(loans.homes(), new TreeMap<>(loans.settled()));
+        }
+
+        Set<Long> ids() {
+            Set<Long> ids = new HashSet<>(homes.keySet());
+            ids.addAll(settled.keySet());
+            return ids;
+        }
+    }
+
+    /** @param hosted the groups that have a replica here; they come and go */
+    public LoanSteward(List<HostedGroup> hosted, Groups groups) {
+        this.hosted = hosted;
+        this.groups = groups;
+    }
+
+    /** Called some times a second. */
+    public void look() {
+        // Where there is one group, something may be left from when there were more.
+        if (groups.leaders().map().groups().size() < 2 && ++looks % SELDOM != 0) {
+            return;
+        }
+        for (HostedGroup group : hosted) {
+            int id = group.spec().id();
+            if (group.raft().leadership().isLeader() && busy.add(id)) {
+                var _ = group.between(now -> Seen.of(now.loans())).whenComplete((found, failure) -> {
+                    if (failure != null || found.ids().isEmpty() && !knows(id)) {
+                        busy.remove(id);
+                    } else {
+                        Thread.ofVirtual().name("balsa-loans-" + id).start(() -> end(id, found));
+                    }
+                });
+            }
+        }
+    }
+
+    private boolean knows(int group) {
+        synchronized (seen) {
+            return seen.keySet().stream().anyMatch(place -> place.group == group);
+        }
+    }
+
+    /** Those that were there a second ago. */
+    private Set<Long> old(int group, Set<Long> there) {
+        long now = System.nanoTime();
+        Set<Long> old = new HashSet<>();
+        synchronized (seen) {
+            seen.keySet().removeIf(place -> place.group == group && !there.contains(place.id));
+            for (long id : there) {
+                if (now - seen.computeIfAbsent(new Place(group, id), _ -> now) > OLD_NANOS) {
+                    old.add(id);
+                }
+            }
+        }
+        return old;
+    }
+
+    private void end(int group, Seen found) {
+        try {
+            for (long id : old(group, found.ids())) {
+                Integer home = found.homes.get(id);
+                if (home != null) {
+                    takeBack(group, id, home);
+                }
+                Outcome outcome = found.settled.get(id);
+                if (outcome != null) {
+                    giveBack(group, id, outcome);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("group {}: what is on loan is looked after again: {}", group, e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            busy.remove(group);
+        }
+    }
+
+    /** The lender asks what became of the command. */
+    private void takeBack(int lender, long id, int home) throws IOException, InterruptedException {
+        List<byte[]> words = words("BALSA", "RETURN", id);
+        if (!hasEnded(home)
+                && Groups.get(groups.ask(home, words("BALSA", "OUTCOME", id))) instanceof RespReply.Array(var parts)
+                && parts.get(1) instanceof RespReply.Array(List<RespReply> changes)) {
+            for (int i = 0; i < changes.size(); i += CHANGE_WORDS) {
+                if (new String(bytes(changes.get(i)), StandardCharsets.US_ASCII).equals(Integer.toString(lender))) {
+                    changes.subList(i + 1, i + CHANGE_WORDS).forEach(word -> words.add(bytes(word)));
+                }
+            }
+        }
+        Groups.get(groups.ask(lender, words));
+        LOG.info("group {} has back what it had lent to a command in group {} whose client is gone", lender, home);
+    }
+
+    private static byte[] bytes(RespReply word) {
+        return word instanceof RespReply.Bulk(byte[] bytes) ? bytes : new byte[0];
+    }
+
+    /** A group ends only when all its lenders have back what it has changed. */
+    private boolean hasEnded(int home) throws IOException, InterruptedException {
+        HostedGroup keeper = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
+        SharedMap newest = Groups.get(keeper.newestMap());
+        ClusterMap map = newest.epoch() == 0 ? groups.leaders().map() : ClusterMapCodec.decode(newest.bytes());
+        return map.group(home) == null;
+    }
+
+    /** The home brings its lenders what they have lent. */
+    private void giveBack(int home, long id, Outcome outcome) throws IOException, InterruptedException {
+        for (int lender : outcome.lenders()) {
+            List<byte[]> words = words("BALSA", "RETURN", id);
+            for (Change change : outcome.changes()) {
+                if (change.lender() == lender) {
+                    words.addAll(words(change.database(), change.key(), change.deadlineMillis(), change.value()));
+                }
+            }
+            Groups.get(groups.ask(lender, words));
+        }
+        Groups.get(groups.ask(home, words("BALSA", "SETTLED", id)));
+    }
+}

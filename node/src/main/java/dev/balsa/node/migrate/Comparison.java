@@ -1,0 +1,220 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.takeover.ContentDigest;
+import dev.balsa.node.takeover.RedisData;
+import dev.balsa.node.takeover.Staging;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/*
+ *     source    copy at X ------ changes -----> Y ---> Z     run here, against the copy
+ *     group 0   ---------------- copy at Y                   each knows where it stands in the source's stream, and is
+ *     group 1   ----------------------- copy at Z            compared with what the source had in its slots there
+ */
+
+/** Compares a running Redis with the cluster that follows it, value by value, while both go on. Single use. */
+public final class Comparison {
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final int LOOK_MILLIS = 100;
+    private static final int BUFFER_BYTES = 256 << 10;
+    /** Nothing is due, and of deadlines only counts whether there is one. */
+    private static final long ROUGH = 0;
+    private static final String PLACES = "balsa-sources";
+
+    private final SourceAddress source;
+    private final Access access;
+    private final Target target;
+    private final Path directory;
+    private final Consumer<String> out;
+
+    /** @param directory empty; has room for both copies */
+    public Comparison(SourceAddress source, Access access, Target target, Path directory, Consumer<String> out) {
+        this.source = source;
+        this.access = access;
+        this.target = target;
+        this.directory = directory;
+        this.out = out;
+    }
+
+    /**
+     * What one master has and does.
+     *
+     * @param name of its stream, at the target
+     * @param files its copy, and changes behind it
+     */
+    private record Side(SourceMaster master, SourceStream stream, String name, Path files) {}
+
+    /** Returns whether every value is the same. */
+    public boolean run() throws IOException, InterruptedException {
+        Path targets = directory.resolve("target.rdb");
+        List<Side> sides = new ArrayList<>();
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            for (SourceMaster master : masters.ask()) {
+                sides.add(side(master, Files.createDirectory(directory.resolve("source" + sides.size()))));
+            }
+            for (Side side : sides) {
+                await(side);
+            }
+            try (SourceLink link = target.link()) {
+                link.tell("REPLCONF", "rdb-only", "1");
+                var _ = link.follow("", 0);
+                link.copy(targets, _ -> {});
+            }
+            // What is due by now is left out of both: one of them may have removed it already.
+            return compare(sides, targets, masters.saysMoments() ? System.currentTimeMillis() : ROUGH);
+        } finally {
+            sides.forEach(side -> side.stream().close());
+        }
+    }
+
+    private Side side(SourceMaster master, Path files) throws IOException {
+        String id;
+        try (Target mine = target.of(master)) {
+            id = mine.where().id();
+        }
+        if (id.isEmpty()) {
+            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
+        }
+        SourceStream stream = new SourceStream(master.address(), access, "", 0);
+        try {
+            if (!master.name(stream.answer().id()).equals(id)) {
+                throw new UserError(target + " does not follow " + master.address()
+                        + ", or has no more than a part of its copy yet");
+            }
+            stream.link().copy(files.resolve("data.rdb"), _ -> {});
+            Files.writeString(files.resolve("appendonly.aof.manifest"),
+                    "file data.rdb seq 1 type b\nfile changes.aof seq 1 type i\n");
+            stream.read(directory);
+            return new Side(master, stream, id, files);
+        } catch (IOException | RuntimeException e) {
+            stream.close();
+            throw e;
+        }
+    }
+
+    private void await(Side side) throws IOException, InterruptedException {
+        long since = System.nanoTime();
+        try (Target mine = target.of(side.master())) {
+            while (mine.where().offset() < side.stream().answer().offset()) {
+                if (System.nanoTime() - since > PATIENCE_NANOS) {
+                    throw new UserError(target + " is too far behind: is 'balsa migrate' running?");
+                }
+                Thread.sleep(LOOK_MILLIS);
+            }
+        }
+    }
+
+    private boolean compare(List<Side> sides, Path targets, long now) throws IOException, InterruptedException {
+        List<Target.Group> groups = target.groups();
+        List<BitSet> slots = groups.stream().map(Target.Group::slots).toList();
+        Heard heard = new Heard(out);
+        List<ContentDigest> there;
+        try (Staging staging = Staging.at(RedisData.at(targets), heard, now)) {
+            there = staging.contents(slots, now != ROUGH);
+        }
+        List<ContentDigest> here = new ArrayList<>(Collections.nCopies(groups.size(), ContentDigest.NOTHING));
+        for (Side side : sides) {
+            add(side, heard, slots, here, now);
+        }
+        boolean same = true;
+        for (int i = 0; i < here.size(); i++) {
+            int group = groups.get(i).id();
+            String places = sides.stream().map(side -> "" + heard.offset(group, side.name()))
+                    .collect(Collectors.joining(" "));
+            out.accept(here.get(i).keys() + " keys at " + source + ", " + there.get(i).keys() + " keys at "
+                    + (groups.size() == 1 ? target : "group " + group) + ", at offset " + places + ": "
+                    + (here.get(i).equals(there.get(i)) ? "all equal" : "NOT equal"));
+            same &= here.get(i).equals(there.get(i));
+        }
+        return same;
+    }
+
+    /** Adds what a master had in the slots of each group, when the group was there. */
+    private void add(Side side, Heard heard, List<BitSet> slots, List<ContentDigest> here, long now)
+            throws IOException, InterruptedException {
+        List<Long> places = target.groups().stream().map(group -> heard.offset(group.id(), side.name())).toList();
+        // Functions alone, which several masters have.
+        List<BitSet> parts = new ArrayList<>(slots);
+        parts.add(new BitSet());
+        long written = side.stream().answer().offset();
+        for (long to : places.stream().distinct().sorted().toList()) {
+            if (to < 0) {
+                throw new UserError(target + " follows " + side.master().address() + " no longer");
+            }
+            write(side.stream().spool(), written, to, side.files().resolve("changes.aof"));
+            written = to;
+            try (Staging staging = Staging.at(RedisData.at(side.files()), new Heard(out), now)) {
+                List<ContentDigest> all = staging.contents(parts, now != ROUGH);
+                for (int i = 0; i < places.size(); i++) {
+                    if (places.get(i) == to) {
+                        ContentDigest sum = here.get(i).plus(all.get(i));
+                        here.set(i, side.master().tellsFunctions() ? sum : sum.minus(all.getLast()));
+                    }
+                }
+            }
+        }
+    }
+
+    private static void write(Spool spool, long from, long to, Path file) throws IOException, InterruptedException {
+        byte[] bytes = new byte[BUFFER_BYTES];
+        try (OutputStream into = Files.newOutputStream(file, StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND)) {
+            for (long at = from; at < to; ) {
+                int count = (int) Math.min(to - at, spool.read(at, bytes, 0, LOOK_MILLIS));
+                into.write(bytes, 0, count);
+                at += count;
+            }
+        }
+    }
+
+    /** Hears where the groups of a copy stand in the source's streams: {@code 0 id offset database id ...,1 id ...}. */
+    private static final class Heard implements RedisData.Hearer {
+        private final Consumer<String> out;
+        private String places = "";
+
+        Heard(Consumer<String> out) {
+            this.out = out;
+        }
+
+        /** Of a group, in a stream; -1: it does not follow that. */
+        long offset(int group, String name) {
+            for (String place : places.split(",", -1)) {
+                String[] words = place.split(" ", -1);
+                for (int i = 1; i + 2 < words.length && words[0].equals(Integer.toString(group)); i += 3) {
+                    if (words[i].equals(name)) {
+                        return Long.parseLong(words[i + 1]);
+                    }
+                }
+            }
+            return -1;
+        }
+
+        @Override
+        public void field(String name, byte[] value) {
+            if (name.equals(PLACES)) {
+                places = new String(value, StandardCharsets.US_ASCII);
+            }
+        }
+
+        @Override
+        public void odd(String line) {
+            out.accept("  " + line);
+        }
+
+        @Override
+        public void moved(Path file, long bytes) {}
+    }
+}

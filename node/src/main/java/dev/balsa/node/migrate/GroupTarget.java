@@ -1,0 +1,251 @@
+package dev.balsa.node.migrate;
+
+import static dev.balsa.node.migrate.Target.word;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group that takes data over. It knows how far it is, so everything may be said to it again whose outcome is unknown.
+ * Used by one thread.
+ */
+final class GroupTarget implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final int IN_FLIGHT_MAX = 8;
+    private static final int PAUSE_MILLIS = 300;
+    private static final Set<String> PASSING =
+            Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY", "NOMASTERLINK");
+    private final String address;
+    private final String key;
+    private final Access access;
+    private final Predicate<String> mine;
+    private @Nullable RespClient client;
+    private boolean reached;
+    private final ArrayDeque<byte[][]> unanswered = new ArrayDeque<>();
+    /** How many of them have left over this connection. */
+    private int sent;
+
+    /**
+     * @param address of any node
+     * @param key one of the group's
+     * @param mine whether a stream of this name is meant by {@link #where}
+     */
+    GroupTarget(String address, Access access, String key, Predicate<String> mine) {
+        this.mine = mine;
+        this.address = address;
+        this.access = access;
+        this.key = key;
+    }
+
+    /** All that it follows, nothing as one without an id. */
+    List<Target.Position> streams() throws IOException {
+        return follow("WHERE");
+    }
+
+    /** Where it stands in the stream that is meant. If it follows others, that is worth no more than a part. */
+    Target.Position where() throws IOException {
+        List<Target.Position> all = streams();
+        return all.stream().filter(at -> at.id().isEmpty() || at.id().startsWith(Target.PART) || mine.test(at.id()))
+                .findFirst().orElse(new Target.Position(Target.PART, 0, 0));
+    }
+
+    /** Empties it and follows {@code id} from 0 on. */
+    Target.Position begin(String id) throws IOException {
+        String before = streams().getFirst().id();
+        return follow("BEGIN", before.isEmpty() ? "-" : before, id).getFirst();
+    }
+
+    /** It has what it has, under other ids and offsets. */
+    void move(String id, long offset, Map<String, Long> streams) throws IOException {
+        List<String> words = new ArrayList<>(List.of("MOVE", id, Long.toString(offset)));
+        streams.forEach((name, place) -> words.addAll(List.of(name, Long.toString(place))));
+        var _ = follow(words.toArray(String[]::new));
+    }
+
+    /** Clients may write from now on. */
+    Target.Position end(String id) throws IOException {
+        return follow("END", id).getFirst();
+    }
+
+    private List<Target.Position> follow(String... words) throws IOException {
+        String[] all = new String[words.length + 3];
+        all[0] = "BALSA";
+        all[1] = "FOLLOW";
+        all[2] = key;
+        System.arraycopy(words, 0, all, 3, words.length);
+        List<RespReply> parts = ((RespReply.Array) ask(all)).items();
+        List<Target.Position> streams = new ArrayList<>();
+        for (int i = 0; i < parts.size(); i += 3) {
+            streams.add(new Target.Position(((RespReply.Bulk) parts.get(i)).text(),
+                    ((RespReply.Int) parts.get(i + 1)).value(), (int) ((RespReply.Int) parts.get(i + 2)).value()));
+        }
+        return streams;
+    }
+
+    /** Has it take changes, soon: the next ones need not wait for that. */
+    void apply(String id, long from, List<byte[]> changes) throws IOException {
+        byte[][] words = new byte[changes.size() + 5][];
+        words[0] = word("BALSA");
+        words[1] = word("APPLY");
+        words[2] = word(key);
+        words[3] = word(id);
+        words[4] = word(Long.toString(from));
+        for (int i = 0; i < changes.size(); i++) {
+            words[i + 5] = changes.get(i);
+        }
+        if (unanswered.size() == IN_FLIGHT_MAX) {
+            until(this::hear);
+        }
+        unanswered.add(words);
+        until(() -> {
+            RespClient open = client();
+            if (sent < unanswered.size()) {
+                open.send(words);
+                sent++;
+            }
+        });
+    }
+
+    /** Returns when it has taken all changes. */
+    void settle() throws IOException {
+        while (!unanswered.isEmpty()) {
+            until(this::hear);
+        }
+    }
+
+    private void hear() throws IOException {
+        if (!unanswered.isEmpty()) {
+            good(client().receive());
+            unanswered.remove();
+            sent--;
+        }
+    }
+
+    /** A value as the source's commands see it, and its deadline. */
+    byte[][] value(int database, byte[] name) throws IOException {
+        RespReply reply = ask(word("BALSA"), word("FOLLOW"), name, word("VALUE"), word(Integer.toString(database)));
+        List<RespReply> parts = ((RespReply.Array) reply).items();
+        return parts.get(0) instanceof RespReply.Bulk(byte[] payload)
+                ? new byte[][] {payload, word(Long.toString(((RespReply.Int) parts.get(1)).value()))} : new byte[0][];
+    }
+
+    /** A reply that is no error; what passes is waited for. */
+    RespReply ask(String... words) throws IOException {
+        return ask(RespClient.words(words));
+    }
+
+    /** Has it run commands, which may happen twice; their replies are no errors. */
+    List<RespReply> all(List<byte[][]> commands) throws IOException {
+        settle();
+        List<RespReply> replies = new ArrayList<>();
+        until(() -> {
+            replies.clear();
+            RespClient open = client();
+            for (byte[][] command : commands) {
+                open.send(command);
+            }
+            for (int i = 0; i < commands.size(); i++) {
+                replies.add(good(open.receive()));
+            }
+        });
+        return replies;
+    }
+
+    private RespReply ask(byte[]... words) throws IOException {
+        settle();
+        RespReply[] reply = new RespReply[1];
+        until(() -> {
+            RespClient open = client();
+            open.send(words);
+            reply[0] = good(open.receive());
+        });
+        return Objects.requireNonNull(reply[0]);
+    }
+
+    /** Something that may be done again. */
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** Does it until it is done, over other connections if need be. */
+    private void until(Step step) throws IOException {
+        long since = System.nanoTime();
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (IOException e) {
+                close();
+                if (!reached) {
+                    throw e;
+                }
+                if (System.nanoTime() - since > PATIENCE_NANOS) {
+                    throw new UserError(address + ": " + e.getMessage());
+                }
+                pause();
+            }
+        }
+    }
+
+    /** @throws IOException if the error passes */
+    private RespReply good(RespReply reply) throws IOException {
+        if (!(reply instanceof RespReply.Error(String line))) {
+            return reply;
+        }
+        if (line.contains("does not follow that")) {
+            unanswered.clear();
+            sent = 0;
+            throw new Target.LeftException();
+        }
+        if (!PASSING.contains(line.split(" ", 2)[0])) {
+            throw new UserError(address + " says: " + line);
+        }
+        throw new IOException(line);
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UserError("interrupted");
+        }
+    }
+
+    private RespClient client() throws IOException {
+        RespClient open = client;
+        if (open == null) {
+            open = RespClient.open(address, access, TIMEOUT_MILLIS);
+            client = open;
+            reached = true;
+            // What it has taken of these it passes over.
+            for (byte[][] words : unanswered) {
+                open.send(words);
+                sent++;
+            }
+        }
+        return open;
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+            client = null;
+            sent = 0;
+        }
+    }
+}

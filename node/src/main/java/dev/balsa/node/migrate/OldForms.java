@@ -1,0 +1,76 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.RequestBytes;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+/**
+ * Before version 7, Redis tells its replicas how long a key is to live, and from 7 on until when. What waits for the
+ * target must say until when. Functions.
+ */
+final class OldForms {
+    private static final long SECOND = 1_000;
+
+    private OldForms() {}
+
+    /**
+     * The command with moments in the place of spans.
+     *
+     * @param name of the command, in capitals
+     * @param came when it came from the source, in milliseconds since 1970
+     */
+    static Args dated(String name, Args command, LongSupplier came) {
+        return switch (name) {
+            case "EXPIRE", "PEXPIRE" -> {
+                List<byte[]> words = RequestBytes.words(command);
+                words.set(0, Target.word("PEXPIREAT"));
+                words.set(2, moment(command, 2, name.equals("EXPIRE") ? SECOND : 1, came));
+                yield args(words);
+            }
+            case "SETEX", "PSETEX" -> Args.of(Target.word("SET"), command.copy(1), command.copy(3),
+                    Target.word("PXAT"), moment(command, 2, name.equals("SETEX") ? SECOND : 1, came));
+            case "SET" -> option(command, 3, came);
+            case "GETEX" -> option(command, 2, came);
+            case "RESTORE" -> restore(command, came);
+            default -> command;
+        };
+    }
+
+    private static byte[] moment(Args command, int word, long unit, LongSupplier came) {
+        return Target.word(Long.toString(came.getAsLong() + Long.parseLong(command.text(word)) * unit));
+    }
+
+    private static Args args(List<byte[]> words) {
+        return Args.of(words.toArray(byte[][]::new));
+    }
+
+    /** EX or PX and a number, somewhere behind the key and the value. */
+    private static Args option(Args command, int from, LongSupplier came) {
+        for (int i = from; i + 1 < command.count(); i++) {
+            if (command.is(i, "EX") || command.is(i, "PX")) {
+                List<byte[]> words = RequestBytes.words(command);
+                words.set(i, Target.word("PXAT"));
+                words.set(i + 1, moment(command, i + 1, command.is(i, "EX") ? SECOND : 1, came));
+                return args(words);
+            }
+        }
+        return command;
+    }
+
+    // RESTORE key ttl payload [REPLACE] [ABSTTL] ...
+    private static Args restore(Args command, LongSupplier came) {
+        for (int i = 4; i < command.count(); i++) {
+            if (command.text(i).toUpperCase(Locale.ROOT).equals("ABSTTL")) {
+                return command;
+            }
+        }
+        List<byte[]> words = RequestBytes.words(command);
+        if (!command.text(2).equals("0")) {
+            words.set(2, moment(command, 2, 1, came));
+            words.add(Target.word("ABSTTL"));
+        }
+        return args(words);
+    }
+}

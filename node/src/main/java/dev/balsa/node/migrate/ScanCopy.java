@@ -1,0 +1,189 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.engine.value.Xxh3;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/*
+ *     pass 1     all keys                        SCAN, DUMP, PTTL  -->  RESTORE
+ *     pass 2     what has changed since
+ *     ...        until a whole pass finds nothing: nobody writes to the source any more
+ */
+
+/**
+ * Copies a source that lets nobody follow it, again and again, until it changes no more. The cluster may have any
+ * number of groups. Single use, by one thread.
+ */
+public final class ScanCopy {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final String KEYS_AT_ONCE = "500";
+    private static final int PASSES = 127;
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db([0-9]+):keys=");
+
+    private final SourceAddress source;
+    private final Access access;
+    private final Target target;
+    private final boolean replace;
+    private final Consumer<String> out;
+    private final SeenKeys seen = new SeenKeys();
+    private long keys;
+
+    /** @param replace whether keys of the target may go */
+    public ScanCopy(SourceAddress source, Access access, Target target, boolean replace, Consumer<String> out) {
+        this.source = source;
+        this.access = access;
+        this.target = target;
+        this.replace = replace;
+        this.out = out;
+    }
+
+    /** Returns when both are the same and the source has not changed for a whole pass. */
+    public void run() throws IOException, InterruptedException {
+        if (target.isFollowing()) {
+            throw new UserError(target + " follows another server: 'balsa migrate abort' ends that");
+        }
+        if (target.info("keyspace").contains("keys=")) {
+            if (!replace) {
+                throw new UserError(target + " has keys already, which would all go: say --replace if they may");
+            }
+            target.ask("FLUSHALL");
+        }
+        List<RespClient> masters = new ArrayList<>();
+        try (SourceMasters all = new SourceMasters(source, access)) {
+            for (SourceMaster master : all.ask()) {
+                masters.add(RespClient.open(master.address().toString(), access, TIMEOUT_MILLIS));
+            }
+            copy(masters);
+        } finally {
+            masters.forEach(RespClient::close);
+        }
+    }
+
+    private void copy(List<RespClient> masters) throws IOException {
+        copyFunctions(masters.getFirst());
+        for (int number = 1; ; number++) {
+            // Numbers of passes begin anew when they are used up; no key is seen as late as that.
+            int pass = (number - 1) % PASSES + 1;
+            long changed = 0;
+            keys = 0;
+            for (RespClient master : masters) {
+                changed += pass(master, pass);
+            }
+            changed += dropGone(pass);
+            out.accept("pass " + number + "     " + keys + " keys, " + changed + " had changed");
+            if (changed == 0) {
+                out.accept("done       " + source + " has not changed for a whole pass: all is in " + target);
+                return;
+            }
+            if (number == 1) {
+                out.accept("           have the writers stop, or move them, when a pass finds little");
+            }
+        }
+    }
+
+    private void copyFunctions(RespClient client) throws IOException {
+        client.send(RespClient.words("FUNCTION", "DUMP"));
+        if (client.receive() instanceof RespReply.Bulk(byte[] payload)) {
+            target.all(List.<byte[][]>of(new byte[][] {
+                word("FUNCTION"), word("RESTORE"), payload, word("REPLACE")}));
+        }
+    }
+
+    private static List<String> databases(String keyspace) {
+        List<String> found = new ArrayList<>();
+        for (Matcher line = DATABASE.matcher(keyspace); line.find(); ) {
+            found.add(line.group(1));
+        }
+        return found;
+    }
+
+    private long pass(RespClient client, int pass) throws IOException {
+        long changed = 0;
+        for (String database : databases(((RespReply.Bulk) client.ask("INFO", "keyspace")).text())) {
+            client.ask("SELECT", database);
+            String cursor = "0";
+            do {
+                List<RespReply> page = ((RespReply.Array) client.ask("SCAN", cursor, "COUNT", KEYS_AT_ONCE)).items();
+                cursor = ((RespReply.Bulk) page.get(0)).text();
+                changed += copy(client, database, ((RespReply.Array) page.get(1)).items(), pass);
+            } while (!cursor.equals("0"));
+        }
+        return changed;
+    }
+
+    private long copy(RespClient client, String database, List<RespReply> names, int pass) throws IOException {
+        for (RespReply name : names) {
+            client.send(word("PTTL"), ((RespReply.Bulk) name).bytes());
+            client.send(word("DUMP"), ((RespReply.Bulk) name).bytes());
+        }
+        List<byte[][]> commands = new ArrayList<>();
+        commands.add(RespClient.words("SELECT", database));
+        for (RespReply name : names) {
+            byte[] key = ((RespReply.Bulk) name).bytes();
+            RespReply left = client.receive();
+            RespReply value = client.receive();
+            if (value instanceof RespReply.Error(String line)) {
+                throw new UserError("the source says: " + line);
+            }
+            if (value instanceof RespReply.Bulk(byte[] payload) && left instanceof RespReply.Int(long millis)) {
+                keys++;
+                long deadline = millis < 0 ? 0 : System.currentTimeMillis() + millis;
+                if (seen.isNew(hash(database, key), hash("", payload), deadline, pass)) {
+                    commands.add(new byte[][] {word("RESTORE"), key, word("" + deadline), payload, word("REPLACE"),
+                        word("ABSTTL")});
+                }
+            }
+        }
+        if (commands.size() > 1) {
+            target.all(commands);
+        }
+        return commands.size() - 1L;
+    }
+
+    /** Deletes what the source has no longer. */
+    private long dropGone(int pass) throws IOException {
+        long gone = 0;
+        for (String database : databases(target.info("keyspace"))) {
+            String cursor = "0";
+            do {
+                List<RespReply> replies = target.all(List.of(RespClient.words("SELECT", database),
+                        RespClient.words("SCAN", cursor, "COUNT", KEYS_AT_ONCE)));
+                List<RespReply> page = ((RespReply.Array) replies.get(1)).items();
+                cursor = ((RespReply.Bulk) page.get(0)).text();
+                List<byte[][]> commands = new ArrayList<>();
+                commands.add(RespClient.words("SELECT", database));
+                for (RespReply name : ((RespReply.Array) page.get(1)).items()) {
+                    byte[] key = ((RespReply.Bulk) name).bytes();
+                    if (!seen.isThere(hash(database, key), pass)) {
+                        commands.add(new byte[][] {word("DEL"), key});
+                    }
+                }
+                gone += commands.size() > 1 ? deleted(target.all(commands)) : 0;
+            } while (!cursor.equals("0"));
+        }
+        return gone;
+    }
+
+    /** What died by itself meanwhile was no change. */
+    private static long deleted(List<RespReply> replies) {
+        return replies.stream().filter(reply -> reply instanceof RespReply.Int(long one) && one == 1).count();
+    }
+
+    private static long hash(String database, byte[] bytes) {
+        return Xxh3.hash(MemorySegment.ofArray(bytes), 0, bytes.length) + database.hashCode() * 0x9E3779B185EBCA87L;
+    }
+
+    private static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.RequestBytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Has each group of the target take the commands that concern its keys. Used by one thread. */
+final class Spread implements AutoCloseable {
+    private final List<Target.Group> groups;
+    private final List<Batch> batches = new ArrayList<>();
+    private final Crossing crossing;
+    private final List<Integer> keys = new ArrayList<>();
+    private final byte[] groupOf = new byte[Slots.COUNT];
+    /** Where each group stood in the beginning. */
+    private final long[] had;
+    private long end;
+    private int database;
+
+    /** @param offset of what is followed, where the last group stands */
+    Spread(Target target, String id, long offset) throws IOException {
+        groups = target.groups();
+        had = new long[groups.size()];
+        for (int i = 0; i < groups.size(); i++) {
+            byte number = (byte) i;
+            groups.get(i).slots().stream().forEach(slot -> groupOf[slot] = number);
+            batches.add(new Batch(groups.get(i).target(), id, offset));
+            had[i] = groups.size() == 1 ? offset : groups.get(i).target().where().offset();
+        }
+        crossing = new Crossing();
+    }
+
+    /** Nothing but the place and the database change. */
+    void add(long newEnd, int newDatabase) {
+        end = newEnd;
+        database = newDatabase;
+    }
+
+    /** A command of a key, which has other commands at other places. */
+    void add(long newEnd, int newDatabase, byte[] key, byte[]... command) {
+        add(newEnd, newDatabase);
+        batches.get(groupOf[Slots.slot(key, 0, key.length)]).add(end, database, command);
+    }
+
+    /** A command of no key: all groups run it. */
+    void addToAll(long newEnd, int newDatabase, byte[]... command) {
+        add(newEnd, newDatabase);
+        batches.forEach(batch -> batch.add(end, database, command));
+    }
+
+    /** Any command. */
+    void add(long newEnd, int newDatabase, Args command) throws IOException {
+        Command known = batches.size() == 1 ? null : Commands.TABLE.find(command);
+        keys.clear();
+        if (known == null || SpecTable.keys(known.spec(), command, keys::add) < 0) {
+            // If there are several groups, the first one refuses it by its name.
+            add(newEnd, newDatabase);
+            batches.getFirst().add(end, database, copy(command));
+        } else if (keys.isEmpty()) {
+            addToAll(newEnd, newDatabase, copy(command));
+        } else if (keys.stream().map(key -> group(command, key)).distinct().count() == 1) {
+            add(newEnd, newDatabase, command.copy(keys.getFirst()), copy(command));
+        } else {
+            switch (command.text(0).toUpperCase(Locale.ROOT)) {
+                case "DEL", "UNLINK" -> split(newEnd, newDatabase, command, command.text(0), 1);
+                case "MSET", "MSETNX" -> split(newEnd, newDatabase, command, "MSET", 2);
+                default -> cross(newEnd, newDatabase, command);
+            }
+        }
+    }
+
+    private int group(Args command, int key) {
+        return groupOf[Slots.slot(command, key)];
+    }
+
+    private static byte[][] copy(Args command) {
+        return RequestBytes.words(command).toArray(byte[][]::new);
+    }
+
+    /** @param words that belong to each key, itself included */
+    private void split(long newEnd, int newDatabase, Args command, String name, int words) {
+        add(newEnd, newDatabase);
+        for (int group = 0; group < batches.size(); group++) {
+            List<byte[]> part = new ArrayList<>(List.of(Target.word(name)));
+            for (int key : keys) {
+                for (int i = 0; i < words && group(command, key) == group; i++) {
+                    part.add(command.copy(key + i));
+                }
+            }
+            if (part.size() > 1) {
+                batches.get(group).add(end, database, part.toArray(byte[][]::new));
+            }
+        }
+    }
+
+    /**
+     * What it does is worked out here, from the values that the groups have just before it. The last keys change first:
+     * if this ends in between, the first one still says what is left to do.
+     */
+    private void cross(long newEnd, int newDatabase, Args command) throws IOException {
+        send();
+        List<Crossing.Value> values = new ArrayList<>();
+        boolean done = false;
+        for (int key : keys) {
+            byte[] name = command.copy(key);
+            int group = group(command, key);
+            done |= had[group] >= newEnd;
+            values.add(new Crossing.Value(name, groups.get(group).target().value(newDatabase, name)));
+        }
+        for (Crossing.Change change : crossing.run(newDatabase, command, values, done).reversed()) {
+            int group = groupOf[Slots.slot(change.key(), 0, change.key().length)];
+            batches.get(group).add(newEnd - 1, change.database(), change.command());
+            batches.get(group).reach(newEnd, newDatabase);
+            batches.get(group).send();
+            groups.get(group).target().settle();
+        }
+        add(newEnd, newDatabase);
+    }
+
+    boolean isLarge() {
+        return batches.stream().anyMatch(Batch::isLarge);
+    }
+
+    /** Has the target take them, soon. */
+    void send() throws IOException {
+        for (Batch batch : batches) {
+            batch.reach(end, database);
+            batch.send();
+        }
+    }
+
+    @Override
+    public void close() {
+        crossing.close();
+    }
+}

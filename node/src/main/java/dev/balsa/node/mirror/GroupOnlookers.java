@@ -1,0 +1,69 @@
+package dev.balsa.node.mirror;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.node.replication.Onlooker;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets several follow what becomes of one group's data. Owned by the group's loop. */
+public final class GroupOnlookers {
+    private final HostedGroup group;
+    private final List<Onlooker> all = new ArrayList<>();
+
+    GroupOnlookers(HostedGroup group) {
+        this.group = group;
+    }
+
+    /** Nothing happens if it follows already. Between two entries. */
+    public void add(Onlooker one) {
+        if (!all.contains(one)) {
+            all.add(one);
+            tell();
+        }
+    }
+
+    public void remove(Onlooker one) {
+        if (all.remove(one)) {
+            tell();
+        }
+    }
+
+    private void tell() {
+        Onlooker now = all.isEmpty() ? null : all.getFirst();
+        for (int i = 1; now != null && i < all.size(); i++) {
+            now = new Both(now, all.get(i));
+        }
+        group.onlooker(now);
+    }
+
+    /** Each has the other run the command. */
+    private record Both(Onlooker first, Onlooker second) implements Onlooker {
+        @Override
+        public void run(Command command, Call call) {
+            first.run(new Command(command.spec(), command.word(), inner -> second.run(command, inner),
+                    command.subcommands(), command.refusal(), command.events(), command.export(),
+                    command.runsScript()), call);
+        }
+
+        @Override
+        public void removed(int database, byte[] key) {
+            first.removed(database, key);
+            second.removed(database, key);
+        }
+
+        @Override
+        public void entryEnds(Keyspace keyspace) {
+            first.entryEnds(keyspace);
+            second.entryEnds(keyspace);
+        }
+
+        @Override
+        public void replaced() {
+            first.replaced();
+            second.replaced();
+        }
+    }
+}

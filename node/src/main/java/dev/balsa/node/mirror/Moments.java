@@ -1,0 +1,161 @@
+package dev.balsa.node.mirror;
+
+import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/*
+ * One group was at every moment what its log says. With several, all leaders are asked twice for their newest index:
+ *
+ *     group 0   ... 17 |            | 17
+ *     group 1   ... 52 |   moment   | 52
+ *
+ * If no answer differs, every write that somebody was told of by the moment is before these indexes, and nothing that
+ * came later is. Under load that needs writes to be held from the first question to the second.
+ */
+
+/** Has the stream say where it is the state of all groups at one moment. Thread-safe by its lock. */
+public final class Moments {
+    private static final Logger LOG = LoggerFactory.getLogger(Moments.class);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long HOLD_MILLIS = 200;
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    /**
+     * The other nodes.
+     *
+     * @param ask sends a command to a cluster address
+     */
+    public record Others(String self, LeaderTable leaders, BiFunction<String, Args, CompletableFuture<byte[]>> ask) {}
+
+    private final EffectStream stream;
+    private final List<GroupEffects> effects;
+    private final WriteHold hold;
+    private final Others others;
+    private final AtomicBoolean looking = new AtomicBoolean();
+
+    /** @param effects of all groups; not changed while this is asked */
+    Moments(EffectStream stream, List<GroupEffects> effects, WriteHold hold, Others others) {
+        this.stream = stream;
+        this.effects = effects;
+        this.hold = hold;
+        this.others = others;
+    }
+
+    /** Called each second while somebody keeps what the stream says: marks a moment if there is anything new. */
+    void tick() {
+        if (stream.isUnmarked() && looking.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("moment").start(() -> {
+                try {
+                    var _ = find();
+                } finally {
+                    looking.set(false);
+                }
+            });
+        }
+    }
+
+    /** Returns the place in the stream that is the state of a moment from now; -1: none was found. Blocks. */
+    synchronized long find() {
+        long since = System.nanoTime();
+        String why = "their leaders changed, or others write";
+        while (System.nanoTime() - since < PATIENCE_NANOS) {
+            try {
+                long place = effects.size() == 1 ? ofOne() : ofAll();
+                if (place >= 0) {
+                    return place;
+                }
+            } catch (CompletionException e) {
+                why = String.valueOf(e.getCause());
+            } finally {
+                stream.release();
+            }
+            LockSupport.parkNanos(AGAIN_NANOS);
+        }
+        LOG.warn("no moment that all groups have in common was found: {}", why);
+        return -1;
+    }
+
+    private long ofOne() {
+        GroupEffects group = effects.getFirst();
+        stream.hold(group);
+        long millis = System.currentTimeMillis();
+        long last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        return stream.mark(Map.of(group, last), what(millis, Map.of(group.id(), last)));
+    }
+
+    private static String what(long millis, Map<Integer, Long> last) {
+        return millis + last.entrySet().stream().map(group -> group.getKey() + "=" + group.getValue())
+                .collect(Collectors.joining(",", ":", ""));
+    }
+
+    private long ofAll() {
+        effects.forEach(stream::hold);
+        Map<Integer, Long> before = newest(HOLD_MILLIS);
+        long millis = System.currentTimeMillis();
+        Map<Integer, Long> after = newest(0);
+        if (before.size() < effects.size() || !before.equals(after)) {
+            return -1;
+        }
+        for (GroupEffects group : effects) {
+            var _ = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        }
+        Map<Object, Long> last = new HashMap<>();
+        TreeMap<Integer, Long> told = new TreeMap<>();
+        for (GroupEffects group : effects) {
+            long index = before.getOrDefault(group.id(), 0L);
+            last.put(group, index);
+            told.put(group.id(), index);
+        }
+        return stream.mark(last, what(millis, told));
+    }
+
+    /** The newest index of each group, by its leader. */
+    private Map<Integer, Long> newest(long holdMillis) {
+        List<CompletableFuture<Map<Integer, Long>>> answers = new ArrayList<>();
+        Set<String> asked = new LinkedHashSet<>();
+        for (GroupEffects group : effects) {
+            ClusterMap.Node leader = others.leaders().leader(group.id());
+            if (leader != null && asked.add(leader.id())) {
+                answers.add(leader.id().equals(others.self()) ? hold.hold(holdMillis)
+                        : others.ask().apply(leader.clusterAddress(), Args.of("BALSA", "HOLD", "" + holdMillis))
+                                .thenApply(Moments::indexes));
+            }
+        }
+        Map<Integer, Long> all = new HashMap<>();
+        for (CompletableFuture<Map<Integer, Long>> answer : answers) {
+            all.putAll(answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join());
+        }
+        return all;
+    }
+
+    private static Map<Integer, Long> indexes(byte[] bytes) {
+        RespReply reply = RespReply.parse(bytes);
+        if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
+            throw new IllegalStateException("a node of another version does not hold writes: " + reply);
+        }
+        Map<Integer, Long> found = new HashMap<>();
+        for (int i = 0; i + 1 < items.size(); i += 2) {
+            found.put((int) ((RespReply.Int) items.get(i)).value(), ((RespReply.Int) items.get(i + 1)).value());
+        }
+        return found;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.balsa.node.mirror;
+
+import dev.balsa.proxy.front.FrontSettings.OutputLimit;
+
+/** Who is sent a copy of everything, or each change, or both. Thread-safe. */
+interface StreamReader {
+    /** How much of the stream it has been sent. */
+    long position();
+
+    /** It reads the stream from there on, once it has its copy. */
+    void startsAt(long place);
+
+    /** Whether it needs a copy with the changes up to the next moment, and nothing behind that. */
+    boolean takesMoment();
+
+    /** Whether it needs no copy, but each change from now on, and moments. */
+    boolean takesChanges();
+
+    /** Whether the stream is to say for it, each second, where it is the state of a moment. */
+    default boolean readsMoments() {
+        return takesChanges();
+    }
+
+    /** It gets the copy, and then what comes behind it. */
+    void begin(FullCopy of, String id);
+
+    /** It goes on where it was. */
+    void goOn(String id);
+
+    /** It cannot be served now. */
+    void putOff(String why);
+
+    void cut(String why);
+
+    boolean isOpen();
+
+    /** Whether it may come back and go on where it was. */
+    boolean mayReturn();
+
+    /** Called by one thread at a time. */
+    boolean isTooFarBehind(long unread);
+
+    /** There is more in the stream. */
+    void wake();
+
+    default void limit(OutputLimit unread) {}
+
+    /** Called about each second. */
+    default void tick(long timeoutNanos) {}
+
+    /** As INFO shows it; empty: not at all. */
+    default String state() {
+        return "";
+    }
+}

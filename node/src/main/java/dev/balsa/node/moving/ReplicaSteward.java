@@ -1,0 +1,166 @@
+package dev.balsa.node.moving;
+
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.observe.StatusReply;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.raft.GroupStatus;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has replicas where {@link Placement} wants them, if not every node has every group: when nodes come and go, and when
+ * one has been dead for long. Works on the node that leads the first group, of which all are members; the groups'
+ * leaders follow the map. Called by one thread; a step runs on another.
+ */
+public final class ReplicaSteward {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSteward.class);
+    private static final int LOOKS_BETWEEN = 3;
+    private static final int ANSWER_MILLIS = 2_000;
+
+    private final List<HostedGroup> hosted;
+    private final Groups groups;
+    private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
+    private final LongSupplier patienceSeconds;
+    /** Since when members of the first group have not answered, by id. */
+    private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
+    private final Map<String, String> zones = new ConcurrentHashMap<>();
+    private volatile boolean busy;
+    private volatile String told = "";
+    private int looks;
+
+    /**
+     * @param hosted the groups that have a replica here; the first one keeps map and wishes
+     * @param ask sends a command to a cluster address
+     * @param patienceSeconds after so long a dead node's replicas go to others; 0: never
+     */
+    public ReplicaSteward(List<HostedGroup> hosted, Groups groups,
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask, LongSupplier patienceSeconds) {
+        this.hosted = hosted;
+        this.groups = groups;
+        this.ask = ask;
+        this.patienceSeconds = patienceSeconds;
+    }
+
+    /** Called about once a second. */
+    public void look() {
+        HostedGroup first = hosted.getFirst();
+        if (first.cluster().groups().wishes().spread().isAll() || !first.raft().leadership().isLeader()) {
+            silentSince.clear();
+            return;
+        }
+        noteSilence(first);
+        if (!busy && looks++ % LOOKS_BETWEEN == 0) {
+            busy = true;
+            Thread.ofVirtual().name("balsa-replicas").start(() -> {
+                try {
+                    step(Groups.get(first.newest(Keyspace::cluster)));
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("where replicas belong is looked at again", e);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                } finally {
+                    busy = false;
+                }
+            });
+        }
+    }
+
+    /** Who was dead when this node began to lead is no follower of it at all. */
+    private void noteSilence(HostedGroup first) {
+        List<String> alive = first.raft().status().followers().stream()
+                .filter(GroupStatus.Follower::alive).map(GroupStatus.Follower::peer).toList();
+        for (ClusterMap.Node node : groups.leaders().map().nodes()) {
+            if (alive.contains(node.raftAddress()) || node.raftAddress().equals(first.raft().leadership().leader())) {
+                silentSince.remove(node.id());
+            } else {
+                silentSince.putIfAbsent(node.id(), System.nanoTime());
+            }
+        }
+    }
+
+    private void step(ClusterState state) throws IOException, InterruptedException {
+        Wishes.Spread wished = state.groups().wishes().spread();
+        boolean off = state.groups().wishes().balance() == Wishes.Balance.OFF;
+        if (wished.isAll() || off || !state.groups().isDone()) {
+            return;
+        }
+        ClusterMap map = state.map().epoch() == 0 ? groups.leaders().map()
+                : ClusterMapCodec.decode(state.map().bytes());
+        learnZones(map);
+        Map<String, String> able = Placement.zones(map, zones, node -> !isLost(node));
+        if (able.size() < wished.replicas()) {
+            // Nobody else has room for what the dead ones had.
+            able = Placement.zones(map, zones, _ -> true);
+        }
+        List<ClusterMap.Group> placed = Placement.of(map, wished, able);
+        if (!placed.equals(map.groups()) && fits(map, placed)
+                && groups.follow(new ClusterMap(map.epoch(), map.nodes(), placed))) {
+            placed.stream().filter(group -> !map.groups().contains(group)).forEach(group -> LOG.info(
+                    "group {} belongs on {} from now on", group.id(), group.members().stream()
+                            .map(map::node).map(node -> node == null ? "?" : node.clusterAddress()).toList()));
+        }
+    }
+
+    private boolean fits(ClusterMap map, List<ClusterMap.Group> placed) throws InterruptedException {
+        Map<Integer, Long> bytes = new HashMap<>();
+        Map<String, Long> room = new HashMap<>();
+        answers(map.nodes()).forEach((node, status) -> {
+            room.put(node, status.number("room-bytes"));
+            status.list("groups").forEach(group ->
+                    bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
+        });
+        String full = Placement.full(map.groups(), placed, bytes, room);
+        if (!full.equals(told) && !full.isEmpty()) {
+            ClusterMap.Node node = map.node(full);
+            LOG.warn("replicas stay where they are: {} has no room for what it would get. Give it more memory or a"
+                    + " higher maxmemory, or add a node", node == null ? full : node.clusterAddress());
+        }
+        told = full;
+        return full.isEmpty();
+    }
+
+    private boolean isLost(String node) {
+        Long since = silentSince.get(node);
+        long patience = patienceSeconds.getAsLong();
+        return since != null && patience > 0 && System.nanoTime() - since > TimeUnit.SECONDS.toNanos(patience);
+    }
+
+    /** A zone that was told once holds while its node is silent. */
+    private void learnZones(ClusterMap map) throws InterruptedException {
+        answers(map.nodes().stream().filter(node -> !zones.containsKey(node.id())).toList()).forEach((node, status) -> {
+            if (status.has("zone")) {
+                zones.put(node, status.text("zone"));
+            }
+        });
+    }
+
+    /** What those say of themselves who answer, by their ids. */
+    private Map<String, StatusReply> answers(List<ClusterMap.Node> nodes) throws InterruptedException {
+        Map<String, CompletableFuture<byte[]>> asked = new HashMap<>();
+        nodes.forEach(node -> asked.put(node.id(), ask.apply(node.clusterAddress(), Args.of("BALSA", "STATUS"))));
+        Map<String, StatusReply> answers = new HashMap<>();
+        for (Map.Entry<String, CompletableFuture<byte[]>> each : asked.entrySet()) {
+            try {
+                answers.put(each.getKey(), StatusReply.of(Groups.get(each.getValue(), ANSWER_MILLIS)));
+            } catch (IOException e) {
+                LOG.debug("{} does not say how it is", each.getKey(), e);
+            }
+        }
+        return answers;
+    }
+}

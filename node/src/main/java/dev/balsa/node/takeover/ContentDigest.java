@@ -1,0 +1,280 @@
+package dev.balsa.node.takeover;
+
+import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.value.CountedTree;
+import dev.balsa.node.engine.value.Decimal;
+import dev.balsa.node.engine.value.IdMap;
+import dev.balsa.node.engine.value.Intset;
+import dev.balsa.node.engine.value.LargeHash;
+import dev.balsa.node.engine.value.LargeSet;
+import dev.balsa.node.engine.value.LargeSortedSet;
+import dev.balsa.node.engine.value.Listpack;
+import dev.balsa.node.engine.value.PackedFields;
+import dev.balsa.node.engine.value.QuickList;
+import dev.balsa.node.engine.value.Score;
+import dev.balsa.node.engine.value.Stream;
+import dev.balsa.node.engine.value.StreamConsumer;
+import dev.balsa.node.engine.value.StreamCursor;
+import dev.balsa.node.engine.value.StreamGroup;
+import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StringView;
+import dev.balsa.node.engine.value.Xxh3;
+import dev.balsa.proto.slot.Slots;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * A 128-bit digest of what clients can see of keys, however they are kept and in whatever order the members of a set
+ * came. Two servers of which one was told what the other did have the same, though a copy and changes reached them at
+ * different times. Immutable.
+ *
+ * @param high sum over the keys of their first hash
+ * @param low sum over the keys of their second hash
+ * @param keys how many there are
+ */
+public record ContentDigest(long high, long low, long keys) {
+    public static final ContentDigest NOTHING = new ContentDigest(0, 0, 0);
+
+    private static final long P0 = 0x9e37_79b9_7f4a_7c15L;
+    private static final long P1 = 0xbb67_ae85_84ca_a73bL;
+    private static final long P2 = 0x243f_6a88_85a3_08d3L;
+    private static final int OWN_DEADLINE_BYTES = 8;
+
+    /**
+     * The digests of the keys of parts of all slots, each with all functions; reads the view to its end.
+     *
+     * @param exact false: of deadlines only counts whether there is one, and not at all what older servers do not tell
+     */
+    static List<ContentDigest> of(Snapshot snapshot, List<BitSet> parts, boolean exact) {
+        long[] functions = new long[2];
+        snapshot.scripts().libraries().forEach((_, code) -> add(functions, bytes(code)));
+        long[][] sums = new long[parts.size()][3];
+        snapshot.forEach((database, entry) -> {
+            byte[] key = new byte[entry.keyLength()];
+            MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+            int slot = Slots.slot(key, 0, key.length);
+            for (int i = 0; i < sums.length; i++) {
+                if (parts.get(i).get(slot)) {
+                    long deadline = exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis());
+                    long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
+                    state = fold(fold(state ^ deadline, P2) ^ bytes(key), P1);
+                    add(sums[i], fold(state ^ new Value(entry, exact, snapshot.logMillis()).hash(), P0));
+                    sums[i][2]++;
+                }
+            }
+        });
+        List<ContentDigest> digests = new ArrayList<>();
+        for (long[] sum : sums) {
+            digests.add(new ContentDigest(sum[0] + functions[0], sum[1] + functions[1], sum[2]));
+        }
+        return digests;
+    }
+
+    /** That of both together, which have no key in common. */
+    public ContentDigest plus(ContentDigest other) {
+        return new ContentDigest(high + other.high, low + other.low, keys + other.keys);
+    }
+
+    /** That of the rest. */
+    public ContentDigest minus(ContentDigest part) {
+        return new ContentDigest(high - part.high, low - part.low, keys - part.keys);
+    }
+
+    private static void add(long[] sum, long hash) {
+        sum[0] += fold(hash ^ P1, P0);
+        sum[1] += fold(hash ^ P2, P1);
+    }
+
+    private static long bytes(byte[] all) {
+        return Xxh3.hash(MemorySegment.ofArray(all), 0, all.length);
+    }
+
+    private static long fold(long a, long b) {
+        return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
+    }
+
+    /** One value. */
+    private static final class Value {
+        private final EntryView entry;
+        private final boolean exact;
+        private final long now;
+        private final StringView view;
+        private final byte[] digits = new byte[Decimal.LENGTH_MAX];
+        private long state = P2;
+
+        Value(EntryView entry, boolean exact, long now) {
+            this.entry = entry;
+            this.exact = exact;
+            this.now = now;
+            view = new StringView(entry.segment());
+        }
+
+        long hash() {
+            switch (entry.type()) {
+                case STRING -> next(text(entry.isInteger() ? view.number(entry.integer())
+                        : view.bytes(entry.valueOffset(), entry.valueLength())));
+                case LIST -> list();
+                case SET -> set();
+                case HASH -> fields();
+                case ZSET -> sortedSet();
+                case STREAM -> stream((Stream) entry.large());
+            }
+            return state;
+        }
+
+        /** What has an order. */
+        private void next(long part) {
+            state = fold(state ^ part, P1) + 1;
+        }
+
+        /** What has none. */
+        private void with(long part) {
+            state += fold(part ^ P0, P2);
+        }
+
+        /** A number and its text are the same. */
+        private long text(StringView of) {
+            return of.isNumber() ? Xxh3.hash(MemorySegment.ofArray(digits), 0, Decimal.write(of.number(), digits))
+                    : Xxh3.hash(of.memory(), of.offset(), of.byteLength());
+        }
+
+        private void list() {
+            if (entry.isLarge()) {
+                ((QuickList) entry.large()).forEachChunk((memory, at, _) -> pack(new Listpack(memory), at));
+            } else {
+                pack(new Listpack(entry.segment()), entry.valueOffset());
+            }
+        }
+
+        private void pack(Listpack pack, long at) {
+            StringView element = new StringView(pack.memory());
+            for (long p = pack.first(at); p != Listpack.NONE; p = pack.next(p)) {
+                next(text(element.entry(p)));
+            }
+        }
+
+        private void set() {
+            if (entry.isLarge()) {
+                LargeSet set = (LargeSet) entry.large();
+                set.table().forEach(member -> with(text(set.member(member, view))));
+            } else if (entry.isIntset()) {
+                Intset set = new Intset(entry.segment());
+                for (int i = 0; i < set.count(entry.valueOffset()); i++) {
+                    with(text(view.number(set.get(entry.valueOffset(), i))));
+                }
+            } else {
+                Listpack pack = new Listpack(entry.segment());
+                for (long p = pack.first(entry.valueOffset()); p != Listpack.NONE; p = pack.next(p)) {
+                    with(text(view.entry(p)));
+                }
+            }
+        }
+
+        private void fields() {
+            if (entry.isLarge()) {
+                LargeHash hash = (LargeHash) entry.large();
+                hash.table().forEach(
+                        field -> field(text(hash.name(field, view)), text(hash.value(field, view)), hash.deadline(field)));
+                return;
+            }
+            PackedFields pack = new PackedFields(entry.segment());
+            boolean timed = entry.hasFieldDeadlines();
+            long end = entry.valueOffset() + entry.valueLength();
+            for (long p = entry.valueOffset() + (timed ? OWN_DEADLINE_BYTES : 0); p < end;
+                    p = pack.next(p, timed ? 3 : 2)) {
+                long value = pack.next(p);
+                field(text(view.entry(p)), text(view.entry(value)), timed ? pack.integer(pack.next(value)) : 0);
+            }
+        }
+
+        /** Dead ones may be there or not. */
+        private void field(long name, long value, long deadline) {
+            if (deadline == 0 || deadline > now) {
+                with(fold(name ^ P1, P0) ^ fold(value ^ deadline, P1));
+            }
+        }
+
+        private void sortedSet() {
+            if (entry.isLarge()) {
+                LargeSortedSet set = (LargeSortedSet) entry.large();
+                CountedTree.Cursor cursor = new CountedTree.Cursor();
+                cursor.seek(set.tree(), 0);
+                for (long left = set.size(); left > 0; left--) {
+                    member(Xxh3.hash(set.elements().memory(), set.elements().nameOffset(cursor.ref()),
+                            set.elements().nameLength(cursor.ref())), cursor.score());
+                    if (left > 1) {
+                        cursor.next();
+                    }
+                }
+                return;
+            }
+            Listpack pack = new Listpack(entry.segment());
+            for (long p = pack.first(entry.valueOffset()); p != Listpack.NONE; p = pack.next(pack.next(p))) {
+                long member = text(view.entry(p));
+                byte[] score = view.entry(pack.next(p)).copy();
+                member(member, Score.parse(score, 0, score.length));
+            }
+        }
+
+        private void member(long name, double score) {
+            with(fold(name ^ P1, P0) ^ Double.doubleToLongBits(score + 0.0));
+        }
+
+        private void stream(Stream stream) {
+            next(stream.size());
+            next(stream.last());
+            if (exact) {
+                next(stream.entriesAdded());
+                next(stream.maxDeleted());
+            }
+            StringView words = new StringView(stream.listpack().memory());
+            StreamCursor cursor = stream.range(StreamId.ZERO, StreamId.MAX, false);
+            while (cursor.next()) {
+                next(cursor.id());
+                for (int i = cursor.fieldCount(); i > 0; i--) {
+                    cursor.nextField();
+                    next(text(words.entry(cursor.field())));
+                    next(text(words.entry(cursor.value())));
+                }
+            }
+            for (int i = 0; i < stream.groups(); i++) {
+                group(stream, stream.group(i));
+            }
+        }
+
+        private void next(StreamId id) {
+            next(id.ms());
+            next(id.seq());
+        }
+
+        /**
+         * When consumers were there no server tells another. Before version 7, XCLAIM leaves messages pending that are
+         * deleted.
+         */
+        private void group(Stream stream, StreamGroup group) {
+            next(bytes(group.name()));
+            next(group.last());
+            if (exact) {
+                next(group.entriesRead());
+            }
+            IdMap pending = group.pending();
+            for (long place = pending.first(); place != IdMap.NONE; place = pending.next(place)) {
+                StreamId id = new StreamId(pending.ms(place), pending.seq(place));
+                if (exact || stream.has(id)) {
+                    next(id);
+                    next(group.deliveredAt(place));
+                    next(group.deliveries(place));
+                    next(bytes(group.owner(place).name()));
+                }
+            }
+            for (int i = 0; i < group.consumers(); i++) {
+                StreamConsumer consumer = group.consumer(i);
+                with(bytes(consumer.name()));
+            }
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.balsa.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.cli.LocalNode;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RawClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A front that runs a command over several groups ends after each of its steps; the test speaks in its place. Nothing
+ * stays on loan, and what was settled takes effect as a whole.
+ */
+class KeysOnLoanTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final int GROUPS = 2;
+    private static final String LATER = "9000000000000";
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    private int clusterPort;
+    private LocalNode node;
+    private RawClient client;
+    private RawClient front;
+    /** A key of the first group, which lends, and one of the second, which runs commands. */
+    private String lent;
+    private String own;
+
+    @BeforeEach
+    void start() throws IOException {
+        clusterPort = Ports.free();
+        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort,
+                "--commands-span-groups", "yes");
+        client = client(node.port());
+        front = client(clusterPort);
+        lent = key(0);
+        own = key(1);
+        await().atMost(PATIENCE).until(() -> client.call("MSET " + lent + " 1 " + own + " 2").equals("+OK"));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        front.close();
+        node.stop();
+    }
+
+    private static RawClient client(int port) throws IOException {
+        RawClient made = RawClient.connect(port);
+        made.socket().setSoTimeout(60_000);
+        return made;
+    }
+
+    /** The first half of the slots is the first group's. */
+    private static String key(int group) {
+        for (int i = 0;; i++) {
+            byte[] name = ("k" + i).getBytes(StandardCharsets.US_ASCII);
+            if (Slots.slot(name, 0, name.length) * GROUPS / Slots.COUNT == group) {
+                return "k" + i;
+            }
+        }
+    }
+
+    private String lend(int id) throws IOException {
+        return front.call("BALSA GROUP 0 BALSA LEND " + id + " 1 1000 0 " + lent);
+    }
+
+    private String value() throws IOException {
+        return client.call("GET " + lent);
+    }
+
+    @Test
+    void nobody_sees_a_key_that_is_lent_until_it_is_back() throws IOException {
+        assertThat(lend(1)).startsWith("*4");
+        client.send("GET", lent);
+        try (RawClient other = client(node.port())) {
+            assertThat(other.call("GET " + own)).isEqualTo("$1 2");
+            other.send("APPEND", lent, "x");
+            // A value as DUMP has it cannot be sent as words, so it goes.
+            assertThat(front.call("BALSA GROUP 0 BALSA RETURN 1 0 " + lent + " 0 ")).isEqualTo(":1");
+            assertThat(other.reply()).isEqualTo(":1");
+        }
+        assertThat(client.reply()).isIn("$-1", "$1 x");
+    }
+
+    @Test
+    void what_was_lent_and_never_used_comes_back() throws IOException {
+        assertThat(lend(1)).startsWith("*4");
+        front.close();
+        // Its group asks, and the other one says that it will never run.
+        assertThat(value()).isEqualTo("$1 1");
+        front = client(clusterPort);
+        assertThat(settle(1)).startsWith("-VOID");
+        assertThat(client.call("GET " + own)).isEqualTo("$1 2");
+    }
+
+    private String settle(int id) throws IOException {
+        String command = " MSET " + lent + " 7 " + own + " 7";
+        return front.call("BALSA GROUP 1 BALSA SETTLE " + id + " " + LATER + " 2 1 0 0 " + lent + command);
+    }
+
+    @Test
+    void what_was_settled_takes_effect_though_nobody_returns_it() throws IOException {
+        assertThat(lend(1)).startsWith("*4");
+        assertThat(settle(1)).startsWith("*2 +OK");
+        front.close();
+        assertThat(client.call("MGET " + lent + " " + own)).isEqualTo("*2 $1 7 $1 7");
+        front = client(clusterPort);
+    }
+
+    @Test
+    void what_has_become_of_a_command_is_known_until_all_is_back() throws IOException {
+        assertThat(lend(1)).startsWith("*4");
+        assertThat(settle(1)).startsWith("*2 +OK");
+        assertThat(front.call("BALSA GROUP 1 BALSA OUTCOME 1")).startsWith("*2 +OK");
+        assertThat(value()).isEqualTo("$1 7");
+        await().atMost(PATIENCE).until(() -> front.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*-1"));
+    }
+
+    @Test
+    void a_client_waits_for_keys_of_several_groups() throws IOException {
+        client.call("DEL " + lent + " " + own);
+        for (String key : new String[] {lent, own}) {
+            client.send("BLPOP", lent, own, "0");
+            try (RawClient other = client(node.port())) {
+                await().atMost(PATIENCE).until(() -> other.call("INFO clients").contains("blocked_clients:1"));
+                assertThat(other.call("RPUSH " + key + " a")).isEqualTo(":1");
+            }
+            assertThat(client.reply()).isEqualTo("*2 $" + key.length() + " " + key + " $1 a");
+        }
+        assertThat(client.call("BLPOP " + lent + " " + own + " 0.05")).isEqualTo("*-1");
+        client.send("BLMOVE", lent, own, "LEFT", "RIGHT", "0");
+        try (RawClient other = client(node.port())) {
+            assertThat(other.call("RPUSH " + lent + " b")).isEqualTo(":1");
+        }
+        assertThat(client.reply()).isEqualTo("$1 b");
+        assertThat(client.call("LRANGE " + own + " 0 -1")).isEqualTo("*1 $1 b");
+    }
+
+    @Test
+    void a_key_that_is_watched_in_another_group_ends_a_transaction() throws IOException {
+        for (boolean changed : new boolean[] {true, false}) {
+            assertThat(client.call("WATCH " + lent + " " + own)).isEqualTo("+OK");
+            if (changed) {
+                try (RawClient other = client(node.port())) {
+                    assertThat(other.call("SET " + lent + " 5")).isEqualTo("+OK");
+                }
+            }
+            assertThat(client.call("MULTI")).isEqualTo("+OK");
+            assertThat(client.call("SET " + own + " 9")).isEqualTo("+QUEUED");
+            assertThat(client.call("EXEC")).isEqualTo(changed ? "*-1" : "*1 +OK");
+        }
+        assertThat(client.call("GET " + own)).isEqualTo("$1 9");
+    }
+}

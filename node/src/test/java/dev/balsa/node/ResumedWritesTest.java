@@ -1,0 +1,181 @@
+package dev.balsa.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.cli.LocalNode;
+import dev.balsa.proxy.Proxy;
+import dev.balsa.proxy.ProxyConfig;
+import dev.balsa.proxy.connection.RespServer;
+import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RawClient;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A proxy loses its links to nodes, and leaders hand over, and none of its clients hears of it. */
+class ResumedWritesTest {
+    private static final String HOST = "127.0.0.1";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int CUTS = 30;
+    private static final int CHANGES = 4;
+    private static final int PIPELINE = 20;
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    private final EventLoopGroup loops = RespServer.newLoops(1);
+    private final List<Integer> clusterPorts = new ArrayList<>();
+    private final List<String[]> options = new ArrayList<>();
+    private final List<LocalNode> nodes = new ArrayList<>();
+    private long sum;
+
+    @AfterEach
+    void end() {
+        var _ = loops.shutdownGracefully();
+        for (int port : clusterPorts) {
+            try (RawClient last = RawClient.connect(port)) {
+                last.socket().setSoTimeout(60_000);
+                last.call("SHUTDOWN NOW NOSAVE FORCE");
+            } catch (IOException ended) {
+                assertThat(ended).isNotNull();
+            }
+        }
+    }
+
+    private Proxy proxy() throws IOException {
+        return Proxy.start(ProxyConfig.read(List.of("--seeds", HOST + ":" + clusterPorts.getFirst(), "--bind", HOST,
+                "--port", "0", "--resume-writes-millis", "100000", "--route-timeout-millis", "100000")), loops,
+                () -> {});
+    }
+
+    private static RawClient client(int port) throws IOException {
+        RawClient client = RawClient.connect(port);
+        client.socket().setSoTimeout(100_000);
+        return client;
+    }
+
+    /** Sends writes at once, and has something happen among them. */
+    private void write(RawClient client, RawClient other, String... meanwhile) throws IOException {
+        for (int i = 0; i < PIPELINE; i++) {
+            client.send("INCR", "n");
+            client.send("APPEND", "text", "x");
+            if (i == PIPELINE / 2) {
+                other.send(meanwhile);
+            }
+        }
+        for (int i = 0; i < PIPELINE; i++) {
+            sum++;
+            assertThat(client.reply()).isEqualTo(":" + sum);
+            assertThat(client.reply()).isEqualTo(":" + sum);
+        }
+    }
+
+    @Test
+    void a_lost_link_costs_no_write_and_no_connection() throws Exception {
+        clusterPorts.add(Ports.free());
+        LocalNode.start(directory, "--cluster-port", clusterPorts.getFirst().toString());
+        try (Proxy proxy = proxy(); RawClient client = client(proxy.port());
+                RawClient other = client(clusterPorts.getFirst())) {
+            for (int cut = 0; cut < CUTS; cut++) {
+                write(client, other, "CLIENT", "KILL", "TYPE", "normal");
+                other.reply();
+            }
+        }
+    }
+
+    /** Three nodes in one process: what they say to each other is what they say between machines. */
+    @Test
+    void a_leader_that_hands_over_or_ends_is_a_pause() throws Exception {
+        startThree();
+        try (Proxy proxy = proxy(); RawClient client = client(proxy.port()); RawClient waiting = client(proxy.port())) {
+            assertThat(client.call("SET a 1")).isEqualTo("+OK");
+            await().atMost(PATIENCE).until(() -> leader("BALSA GROUP 0 BALSA SENDER OPEN 1 2").equals("+OK"));
+            for (int i = 0; i < CHANGES; i++) {
+                waiting.send("BLPOP", "list", "0");
+                int leads = leader();
+                boolean ends = i % 2 == 1;
+                try (RawClient other = client(clusterPorts.get(leads))) {
+                    // Ended like this it hands nothing over, and tells nobody what became of what was under way.
+                    write(client, other, ends ? "SHUTDOWN NOW NOSAVE FORCE".split(" ", -1) : new String[] {"FAILOVER"});
+                }
+                await().atMost(PATIENCE).until(() -> leader() != leads || !ends && !handsOver(leads));
+                assertThat(client.call("RPUSH list " + i)).isEqualTo(":1");
+                assertThat(waiting.reply()).isEqualTo("*2 $4 list $1 " + i);
+                if (ends) {
+                    await().atMost(PATIENCE).until(() -> nodes.get(leads).hasEnded());
+                    nodes.set(leads, start(leads));
+                }
+            }
+        }
+    }
+
+    /** Asks it once more: a node may have been too busy to take over. Always true. */
+    private boolean handsOver(int node) throws IOException {
+        try (RawClient other = client(clusterPorts.get(node))) {
+            return !other.call("FAILOVER").isEmpty();
+        }
+    }
+
+    private void startThree() {
+        List<String> members = new ArrayList<>();
+        List<List<String>> own = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) {
+            String id = String.format(Locale.ROOT, "%040x", i);
+            List<String> ports = List.of(text(Ports.free()), text(Ports.free()), text(Ports.free()));
+            clusterPorts.add(Integer.valueOf(ports.get(1)));
+            members.addAll(List.of("--cluster-node", id, HOST));
+            members.addAll(ports);
+            own.add(new ArrayList<>(List.of("--node-id", id, "--port", ports.get(0), "--cluster-port", ports.get(1),
+                    "--raft-port", ports.get(2), "--spread-leaders-after-millis", "0",
+                    "--election-timeout-millis", "3000")));
+        }
+        for (int i = 0; i < 3; i++) {
+            own.get(i).addAll(members);
+            options.add(own.get(i).toArray(String[]::new));
+            nodes.add(start(i));
+        }
+    }
+
+    private LocalNode start(int node) {
+        return LocalNode.start(directory.resolve("node" + node), options.get(node));
+    }
+
+    private static String text(int number) {
+        return Integer.toString(number);
+    }
+
+    /** Which node takes a write. */
+    private int leader() {
+        return await().atMost(PATIENCE).until(() -> {
+            for (int i = 0; i < clusterPorts.size(); i++) {
+                if (takesWrites(clusterPorts.get(i))) {
+                    return i;
+                }
+            }
+            return -1;
+        }, number -> number >= 0);
+    }
+
+    private static boolean takesWrites(int port) {
+        try (RawClient asked = new RawClient(port)) {
+            return asked.call("SET probe 1").equals("+OK");
+        } catch (IOException down) {
+            return false;
+        }
+    }
+
+    private String leader(String command) throws IOException {
+        try (RawClient asked = client(clusterPorts.get(leader()))) {
+            return asked.call(command);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.balsa.node.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.balsa.node.cli.error.UserError;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a bucket may do to a backup. */
+class S3StoreTest {
+    private static final int PART_BYTES = 4;
+
+    private FakeS3 s3;
+    private S3Store store;
+
+    @BeforeEach
+    void start() throws IOException {
+        s3 = new FakeS3();
+        store = s3.store(PART_BYTES);
+    }
+
+    @AfterEach
+    void stop() {
+        s3.close();
+    }
+
+    @Test
+    void lists_page_by_page_and_only_what_is_below_its_name() throws IOException {
+        s3.objects.put("elsewhere", S3Store.NOTHING);
+        for (int i = 0; i < 5; i++) {
+            put("x/" + i, "y");
+        }
+        assertThat(store.list("x/")).extracting(Store.Item::name).containsExactly("x/0", "x/1", "x/2", "x/3", "x/4");
+        store.delete("x/2");
+        store.delete("x/2");
+        assertThat(store.list("")).hasSize(4).allMatch(item -> item.bytes() == 1);
+    }
+
+    @Test
+    void asks_again_when_it_is_put_off() throws IOException {
+        s3.faults.addAll(List.of("503 SlowDown", "cut", "500 InternalError", "403 RequestTimeTooSkewed"));
+        put("a", "abc");
+        assertThat(read("a")).isEqualTo("abc");
+    }
+
+    @Test
+    void a_large_object_goes_in_parts_and_is_whole_or_not_there() throws IOException {
+        put("large", "0123456789");
+        assertThat(read("large")).isEqualTo("0123456789");
+        assertThatThrownBy(() -> store.put("torn", into -> {
+            into.write("0123456789".getBytes(StandardCharsets.US_ASCII));
+            throw new IOException("the node is gone");
+        })).hasMessage("the node is gone");
+        assertThat(s3.uploads).isEmpty();
+        assertThatThrownBy(() -> read("torn")).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void the_end_of_an_upload_may_fail_late_or_be_done_without_an_answer() throws IOException {
+        s3.faults.addAll(List.of("", "", "", "late"));
+        put("late", "01234567");
+        s3.faults.addAll(List.of("", "", "", "lost"));
+        put("lost", "01234567");
+        assertThat(read("late")).isEqualTo(read("lost")).isEqualTo("01234567");
+    }
+
+    @Test
+    void a_download_that_breaks_goes_on_where_it_was() throws IOException {
+        put("a", "0123456789");
+        s3.faults.add("half");
+        assertThat(read("a")).isEqualTo("0123456789");
+        assertThat(s3.asked).endsWith("GET at/a", "GET at/a");
+    }
+
+    @Test
+    void what_does_not_pass_is_one_sentence() {
+        s3.faults.addAll(List.of("404 NoSuchBucket", "403 SignatureDoesNotMatch", "301 PermanentRedirect"));
+        assertThatThrownBy(() -> store.list("")).isInstanceOf(UserError.class)
+                .hasMessageContaining("no bucket 'bucket'");
+        assertThatThrownBy(() -> put("a", "b")).hasMessageContaining("AWS_ACCESS_KEY_ID")
+                .hasMessageNotContaining("dummy");
+        assertThatThrownBy(() -> read("a")).hasMessageContaining("AWS_REGION");
+        assertThatThrownBy(() -> S3Store.of("s3://b", Map.of())).hasMessageContaining("AWS_SECRET_ACCESS_KEY");
+    }
+
+    private void put(String name, String text) throws IOException {
+        store.put(name, into -> into.write(text.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    private String read(String name) throws IOException {
+        try (InputStream in = store.open(name)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+}

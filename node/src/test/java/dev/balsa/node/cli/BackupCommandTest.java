@@ -1,0 +1,183 @@
+package dev.balsa.node.cli;
+
+import static dev.balsa.node.cli.LocalServer.ask;
+import static dev.balsa.node.cli.LocalServer.connect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.RedisServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** {@code balsa backup} and {@code balsa restore} beside clients that never stop writing. */
+class BackupCommandTest {
+    private static final int SECONDS = 60;
+    private static final int KEYS = 500;
+    /** One in each of three groups. */
+    private static final List<String> EVERYWHERE = List.of("{a}old", "{b}old", "{c}old");
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void a_backup_is_one_moment_of_all_groups_and_goes_into_any_cluster(int groups) throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
+        AtomicBoolean end = new AtomicBoolean();
+        try (RespClient client = node.connect(); RespClient other = node.connect()) {
+            for (int i = 0; i < KEYS; i++) {
+                ask(client, "HSET", "hash:" + i, "f", "" + i);
+            }
+            ask(client, "SET", "dies", "1", "PX", "900000");
+            Thread writer = Thread.startVirtualThread(() -> count(other, end));
+            for (int i = 0; i < 2; i++) {
+                assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + node.port()))
+                        .as(err::toString).isZero();
+            }
+            end.set(true);
+            writer.join();
+        } finally {
+            node.stop();
+        }
+        assertThat(run("backup", "list", place)).isZero();
+        assertThat(run("backup", "verify", place)).isZero();
+        assertThat(out.toString()).contains("all is well: " + (KEYS + 3) + " keys");
+        Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
+        String dump = redisDirectory.resolve("dump.rdb").toString();
+        assertThat(run("restore", place, "--rdb", dump)).as(err::toString).isZero();
+        assertThat(new ProcessBuilder("redis-check-rdb", dump).start().waitFor()).isZero();
+        LocalNode into = LocalNode.start(Files.createDirectory(directory.resolve("to")), "--groups", "" + (4 - groups));
+        try (RedisServer redis = RedisServer.start(redisDirectory); RespClient loaded = connect(redis.port());
+                RespClient restored = into.connect()) {
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port())).as(err::toString).isZero();
+            assertThat(ask(restored, "DBSIZE")).isEqualTo(ask(loaded, "DBSIZE")).contains("" + (KEYS + 3));
+            assertThat(ask(restored, "GET", "{a}first")).isEqualTo(ask(loaded, "GET", "{a}first"));
+            assertOrder(loaded);
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port())).isEqualTo(2);
+            assertThat(err.toString()).contains("--missing-only").doesNotContain("\tat ");
+        } finally {
+            into.stop();
+        }
+    }
+
+    /** Writes a number to a key of one group, and when that was answered to a key of another. */
+    private static void count(RespClient client, AtomicBoolean end) {
+        try {
+            for (int i = 1; !end.get(); i++) {
+                ask(client, "SET", "{a}first", "" + i);
+                ask(client, "SET", "{c}then", "" + i);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The later write is never there without the earlier one. */
+    private static void assertOrder(RespClient client) throws IOException {
+        int first = number(ask(client, "GET", "{a}first"));
+        int then = number(ask(client, "GET", "{c}then"));
+        assertThat(first - then).as("%s, %s", first, then).isBetween(0, 1);
+    }
+
+    private static int number(String reply) {
+        return Integer.parseInt(reply.replaceAll("[^0-9]", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void what_was_flushed_comes_back_as_it_was_a_moment_before(int groups) throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
+        String address = "127.0.0.1:" + node.port();
+        Thread keeper = new Thread(() -> run("backup", "keep", place, "--addr", address, "--spool",
+                directory.toString()));
+        try (RespClient client = node.connect()) {
+            for (String key : EVERYWHERE) {
+                ask(client, "SET", key, "1");
+            }
+            keeper.start();
+            await("written ");
+            ask(client, "SET", "late", "1");
+            ask(client, "FLUSHALL");
+            ask(client, "SET", "{a}old", "1");
+            ask(client, "DEL", "{a}old");
+            ask(client, "SET", "new", "1");
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
+                ask(client, "INCR", "n");
+                return run("restore", place, "--before", "FLUSHALL", "--into", address, "--missing-only") == 0;
+            });
+            for (String key : EVERYWHERE) {
+                assertThat(ask(client, "GET", key)).as(key).contains("1");
+            }
+            assertThat(ask(client, "GET", "late") + ask(client, "GET", "new")).contains("1").doesNotContain("nil");
+            assertThat(run("backup", "list", place)).isZero();
+            assertThat(out.toString()).contains("any second up to");
+            assertThat(run("backup", "now", place, "--addr", "127.0.0.1:1")).isEqualTo(1);
+            assertThat(err.toString()).contains("127.0.0.1:1: Connection refused");
+            assertThat(run("restore", place, "--at", "2020-01-01T00:00:00Z", "--rdb", directory + "/x")).isEqualTo(2);
+            assertThat(err.toString()).contains("the oldest moment in").doesNotContain("\tat ");
+        } finally {
+            keeper.interrupt();
+            keeper.join();
+            node.stop();
+        }
+        try (Stream<Path> left = Files.list(directory)) {
+            assertThat(left.map(path -> path.getFileName().toString())).containsExactlyInAnyOrder("from", "backups");
+        }
+    }
+
+    @Test
+    void a_node_that_keeps_them_by_itself_tells_of_them_and_writes_one_when_asked() throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")));
+        try (RespClient client = node.connect()) {
+            assertThat(ask(client, "BALSA", "BACKUP")).contains("this node keeps no backups");
+            ask(client, "CONFIG", "SET", "backup-to", place);
+            awaitReply(client, "T\\d{6}Z-");
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
+                    () -> ask(client, "BALSA", "BACKUP").contains("Backup started"));
+            awaitReply(client, "(T\\d{6}Z-.*){2}");
+            // A folder cannot lie in a file.
+            String nowhere = Files.writeString(directory.resolve("file"), "").resolve("backups").toString();
+            ask(client, "CONFIG", "SET", "backup-to", nowhere);
+            awaitReply(client, Pattern.quote(nowhere) + ".*\"trouble\", \"[^\"]");
+        } finally {
+            node.stop();
+        }
+    }
+
+    private static void awaitReply(RespClient client, String pattern) {
+        Pattern wanted = Pattern.compile(pattern, Pattern.DOTALL);
+        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
+                () -> wanted.matcher(ask(client, "BALSA", "BACKUPS")).find());
+    }
+
+    private void await(String text) {
+        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> out.toString().contains(text));
+    }
+
+    private int run(String... words) {
+        CommandLine line = Balsa.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        return line.execute(words);
+    }
+}

@@ -1,0 +1,42 @@
+package dev.balsa.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class CompilerPriorityTest {
+    private static final Path THREADS = Path.of("/proc/self/task");
+    /** In {@code stat}, counted from behind the name. */
+    private static final int NICE_FIELD = 16;
+
+    @Test
+    void the_optimising_compiler_comes_after_requests_and_the_quick_one_does_not() throws IOException {
+        assumeTrue(Files.isDirectory(THREADS));
+        CompilerPriority.lower();
+        assertThat(nice("(C2 CompilerThre")).isNotEmpty().allMatch(nice -> nice >= 10);
+        assertThat(nice("(C1 CompilerThre")).isNotEmpty().allMatch(nice -> nice < 10);
+    }
+
+    private static List<Integer> nice(String thread) throws IOException {
+        try (Stream<Path> threads = Files.list(THREADS)) {
+            return threads.map(CompilerPriorityTest::stat).filter(stat -> stat.contains(thread))
+                    .map(stat -> stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1)[NICE_FIELD])
+                    .map(Integer::valueOf)
+                    .toList();
+        }
+    }
+
+    private static String stat(Path thread) {
+        try {
+            return Files.readString(thread.resolve("stat"));
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+}

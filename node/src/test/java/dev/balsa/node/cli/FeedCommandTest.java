@@ -1,0 +1,82 @@
+package dev.balsa.node.cli;
+
+import static dev.balsa.node.cli.LocalServer.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.cli.remote.RespClient;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Each change, for other systems: XREAD of a group's feed, and {@code balsa feed}. */
+class FeedCommandTest {
+    private static final int SECONDS = 60;
+
+    private final StringWriter out = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void a_reader_that_was_away_goes_on_where_it_was() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--groups", "2", "--feed-max-bytes", "2mb");
+        try (RespClient client = node.connect(); RespClient reader = node.connect()) {
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
+                ask(client, "INCR", "{0}n");
+                return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "0").contains("{0}n");
+            });
+            reader.send(words("XREAD", "BLOCK", "0", "STREAMS", "balsa:feed:{0}", "$"));
+            String[] command = {"feed", "--addr", "127.0.0.1:" + node.port(), "--state", directory + "/state"};
+            Thread first = follow(command);
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
+                ask(client, "SET", "{0}a", "1", "EX", "100");
+                ask(client, "SET", "{1}b", "\"\u00e4\n");
+                return out.toString().contains("{0}a") && out.toString().contains("{1}b");
+            });
+            assertThat(reader.receive().toString()).contains("{0}a", "PXAT");
+            assertThat(out.toString()).contains("\"{1}b\",\"\\\"\u00e4\\u000a\"]}");
+            first.interrupt();
+            first.join();
+            ask(client, "SADD", "{0}s", "x");
+            ask(client, "SPOP", "{0}s");
+            Thread second = follow(command);
+            await("\"command\":[\"DEL\",\"{0}s\"]");
+            second.interrupt();
+            second.join();
+            assertThat(out.toString().split("\"SADD\"", -1)).hasSize(2);
+            ask(client, "CONFIG", "SET", "feed-max-bytes", "1");
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
+                ask(client, "SET", "{0}a", "1");
+                return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "1-0").contains("are gone");
+            });
+        } finally {
+            node.stop();
+        }
+    }
+
+    private static byte[][] words(String... words) {
+        return Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.US_ASCII)).toArray(byte[][]::new);
+    }
+
+    private Thread follow(String... command) {
+        Thread thread = new Thread(() -> {
+            CommandLine line = Balsa.commandLine();
+            line.setOut(new PrintWriter(out, true));
+            line.setErr(new PrintWriter(out, true));
+            line.execute(command);
+        });
+        thread.start();
+        return thread;
+    }
+
+    private void await(String text) {
+        Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> out.toString().contains(text));
+    }
+}

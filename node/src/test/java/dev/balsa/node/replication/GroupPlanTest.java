@@ -1,0 +1,69 @@
+package dev.balsa.node.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.proto.resp.Args;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** BALSA SETGROUPS: what is to become of the groups. */
+final class GroupPlanTest {
+    @RegisterExtension
+    final AppliedLog log = new AppliedLog(1);
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private void set(GroupPlan plan) {
+        log.apply(1_000, Args.of("BALSA".getBytes(StandardCharsets.US_ASCII),
+                "SETGROUPS".getBytes(StandardCharsets.US_ASCII), plan.toBytes()));
+    }
+
+    private GroupPlan inForce() {
+        return log.keyspace().cluster().groups();
+    }
+
+    @Test
+    void of_two_who_change_it_at_once_one_has_to_look_again_and_a_restart_keeps_it() throws IOException {
+        GroupPlan first = GroupPlan.NONE.wish(3, List.of(0));
+        set(first);
+        set(GroupPlan.NONE.wish(5, List.of(0)));
+        assertThat(inForce()).isEqualTo(first);
+        GroupPlan founding = first.found(2, List.of(0), List.of("a", "b"));
+        set(founding);
+        log.restart(directory);
+        assertThat(inForce()).isEqualTo(founding);
+        assertThat(founding.founding().keySet()).containsExactly(1, 2);
+    }
+
+    @Test
+    void what_is_wished_of_nodes_stays_until_they_are_gone() throws IOException {
+        Wishes wishes = Wishes.NONE.drain("a", true).lead(1, "b").with(new Wishes.Spread(3, "b"))
+                .with(Wishes.Balance.OFF);
+        set(GroupPlan.NONE.wish(3, List.of(0)).with(wishes));
+        assertThat(inForce()).isEqualTo(GroupPlan.NONE);
+        set(GroupPlan.NONE.with(wishes));
+        log.restart(directory);
+        assertThat(inForce().wishes()).isEqualTo(wishes).isEqualTo(Wishes.of(wishes.text()));
+        assertThat(wishes.about(List.of("a", "c"), List.of(0, 1)).text())
+                .isEqualTo("drained=a replicas=3: balance=OFF");
+        assertThat(wishes.drain("a", false).lead(1, null).with(Wishes.Spread.ALL).with(Wishes.Balance.ON))
+                .isEqualTo(Wishes.NONE);
+    }
+
+    @Test
+    void no_group_ever_gets_the_number_of_another_one() {
+        GroupPlan fewer = GroupPlan.NONE.wish(1, List.of(0, 1, 2)).wish(0, List.of(0));
+        assertThat(fewer.found(2, List.of(0), List.of("a")).founding().keySet()).containsExactly(3, 4);
+        GroupPlan givenUp = fewer.found(2, List.of(0), List.of("a")).givenUp();
+        assertThat(givenUp.isDone()).isTrue();
+        assertThat(givenUp.found(1, List.of(0), List.of("a")).founding().keySet()).containsExactly(5);
+    }
+}
