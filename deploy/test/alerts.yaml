@@ -14,11 +14,22 @@ tests:
       - {series: 'balsa_follower_lag_entries{job="balsa-nodes", instance="a", group="0", member="b"}', values: 12x60}
       - {series: 'balsa_fsync_seconds_bucket{job="balsa-nodes", instance="a", group="0", le="0.01"}', values: 0+100x60}
       - {series: 'balsa_fsync_seconds_bucket{job="balsa-nodes", instance="a", group="0", le="+Inf"}', values: 0+100x60}
+      - {series: 'balsa_backup_failing{job="balsa-nodes", instance="a"}', values: 0x60}
+      - {series: 'balsa_backup_last_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 0x60}
       - {series: 'balsa_disk_free_bytes{job="balsa-nodes", instance="a"}', values: 9000000000x60}
       - {series: 'balsa_disk_reserve_bytes{job="balsa-nodes", instance="a"}', values: 268435456x60}
       - {series: 'redis_memory_used_bytes{job="balsa-nodes", instance="a"}', values: 500x60}
       - {series: 'redis_memory_max_bytes{job="balsa-nodes", instance="a"}', values: 0x60}
       - {series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 9000000000x60}
+      - {series: 'balsa_group_well{job="balsa-nodes", instance="a", group="0"}', values: 1x60}
+      - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="0.01"}', values: 0+100x60}
+      - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+100x60}
+      - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="0.01"}', values: 0+1x60}
+      - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+1x60}
+      - {series: 'redis_aof_last_bgrewrite_status{job="balsa-nodes", instance="a"}', values: 1x60}
+      - {series: 'redis_rdb_last_bgsave_status{job="balsa-nodes", instance="a"}', values: 1x60}
+      - {series: 'redis_rejected_connections_total{job="balsa-nodes", instance="a"}', values: 7x60}
+      - {series: 'redis_unexpected_error_replies{job="balsa-nodes", instance="a"}', values: 0x60}
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 60m, exp_samples: []}
 
@@ -34,11 +45,24 @@ tests:
       - {series: 'balsa_fsync_seconds_bucket{job="balsa-nodes", instance="a", group="0", le="0.1"}', values: 0+90x60}
       - {series: 'balsa_fsync_seconds_bucket{job="balsa-nodes", instance="a", group="0", le="0.5"}', values: 0+100x60}
       - {series: 'balsa_fsync_seconds_bucket{job="balsa-nodes", instance="a", group="0", le="+Inf"}', values: 0+100x60}
+      - {series: 'balsa_backup_failing{job="balsa-nodes", instance="a"}', values: 1x60}
+      - {series: 'balsa_backup_last_timestamp_seconds{job="balsa-nodes", instance="a"}', values: -200000x60}
       - {series: 'balsa_disk_free_bytes{job="balsa-nodes", instance="a"}', values: 9000000000-150000000x60}
       - {series: 'balsa_disk_reserve_bytes{job="balsa-nodes", instance="a"}', values: 268435456x60}
       - {series: 'redis_memory_used_bytes{job="balsa-nodes", instance="a"}', values: 950x60}
       - {series: 'redis_memory_max_bytes{job="balsa-nodes", instance="a"}', values: 1000x60}
       - {series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 86400x60}
+      - {series: 'balsa_group_well{job="balsa-nodes", instance="a", group="0"}', values: 0x60}
+      - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="0.1"}', values: 0+90x60}
+      - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="1"}', values: 0+100x60}
+      - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+100x60}
+      - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="0.1"}', values: 0+1x60}
+      - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="1"}', values: 0+2x60}
+      - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+2x60}
+      - {series: 'redis_aof_last_bgrewrite_status{job="balsa-nodes", instance="a"}', values: 1x60}
+      - {series: 'redis_rdb_last_bgsave_status{job="balsa-nodes", instance="a"}', values: 0x60}
+      - {series: 'redis_rejected_connections_total{job="balsa-nodes", instance="a"}', values: 0+1x60}
+      - {series: 'redis_unexpected_error_replies{job="balsa-nodes", instance="a"}', values: 0+1x60}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 59m
@@ -49,8 +73,26 @@ tests:
           - {labels: '{alertname="BalsaOneFailureFromStop"}', value: 1}
           - {labels: '{alertname="BalsaFollowerBehind"}', value: 1}
           - {labels: '{alertname="BalsaLeaderChanges"}', value: 1}
+          - {labels: '{alertname="BalsaBackupFails"}', value: 1}
           - {labels: '{alertname="BalsaSlowDisk"}', value: 1}
           - {labels: '{alertname="BalsaDiskFull"}', value: 1}
           - {labels: '{alertname="BalsaDiskFills"}', value: 1}
           - {labels: '{alertname="BalsaMemoryFull"}', value: 1}
           - {labels: '{alertname="BalsaCertificateEnds"}', value: 1}
+          - {labels: '{alertname="BalsaReplicaIll"}', value: 1}
+          - {labels: '{alertname="BalsaSlowRequests"}', value: 1}
+          - {labels: '{alertname="BalsaLongPauses"}', value: 1}
+          - {labels: '{alertname="BalsaSnapshotFails"}', value: 1}
+          - {labels: '{alertname="BalsaClientsRefused"}', value: 1}
+          - {labels: '{alertname="BalsaFault"}', value: 1}
+
+  - name: no backup for days
+    interval: 1h
+    input_series:
+      - {series: 'balsa_backup_last_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 1x60}
+      - {series: 'balsa_backup_last_timestamp_seconds{job="balsa-nodes", instance="b"}', values: 0x60}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 50h
+        exp_samples:
+          - {labels: '{alertname="BalsaBackupOld"}', value: 1}

@@ -8,7 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import cold, compare, datatypes, idle, machine, memory, report, soak
+from harness import cold, compare, datatypes, idle, large, machine, memory, report, soak
 from harness.targets import RedisTarget, TargetError
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -33,11 +33,12 @@ examples:
   bench --idle --groups 3                what a cluster costs that nobody talks to
   bench --soak 30 --groups 1             half an hour of mixed load: memory, stalls, snapshots
   bench --cold --scenario a              the first seconds after a start
-  bench --scenario b --groups 3          what several groups cost
+  bench --scenario b --groups 9 --against-groups 1   what several groups cost
   bench --redis ~/valkey/src/valkey-server   beside Valkey
   bench --against ../before/balsa        this build beside another one
   bench --commands transaction --pipelines 1   WATCH, then MULTI, five SET, EXEC
   bench --memory --keys 1000000          bytes per key instead of speed
+  bench --large --keys 10000000          many keys, huge values, a restart with them
   bench --json result.json               the table, and every single run in a file
 """
 
@@ -61,6 +62,9 @@ def arguments():
     parser.add_argument("--memory", nargs="?", const="all", choices=["all", "types"],
                         help="measure memory per key, and per element of other data types, instead of speed; "
                         "'types': the latter only")
+    parser.add_argument("--large", action="store_true",
+                        help="ten times more: --keys keys (default: 10000000), collections as large, values of 1 MB, 10,000 clients; "
+                        "takes 2 GB of memory and 3 of disk")
     parser.add_argument("--types", action="store_true",
                         help="measure commands of the other data types, one process against one redis-server, "
                         "pipelines 1 and 16")
@@ -89,6 +93,8 @@ def arguments():
                         help="another redis-server, or a valkey-server (default: %(default)s)")
     parser.add_argument("--against", type=Path, metavar="LAUNCHER",
                         help="put another build of Balsa in Redis' place, by its launcher: what a change costs or gains")
+    parser.add_argument("--against-groups", type=int, metavar="N",
+                        help="put a cluster with N groups in Redis' place (scenario b): what more groups cost or gain")
     parser.add_argument("--self-test", action="store_true",
                         help="put a second redis-server in Balsa's place: ratios should be near 1.00")
     given = parser.parse_args()
@@ -97,6 +103,8 @@ def arguments():
         given.requests //= 5
     if given.pipelines == "1,16,64" and (given.quick or given.types):
         given.pipelines = "1,16"
+    if given.keys is None and given.large:
+        given.keys = 10_000_000 // (10 if given.quick else 1)
     if given.keys is None:
         given.keys = (5_000_000 if given.memory else 1_000_000) // (10 if given.quick else 1)
     given.pipelines = [int(text) for text in given.pipelines.split(",")]
@@ -104,6 +112,8 @@ def arguments():
         given.groups = given.groups or 3
     given.settle = [int(text) for text in given.settle.split(",")]
     given.commands = (given.commands or ("" if given.types else "set,get")).lower().split(",")
+    if given.against_groups and given.scenario != "b":
+        parser.error("--against-groups needs --scenario b")
     if min(given.pipelines + [given.rounds, given.clients, given.requests, given.keys, given.value_bytes]) < 1:
         parser.error("numbers must be at least 1")
     return given
@@ -126,6 +136,9 @@ def main():
             idle.table(results, given, out)
         elif given.soak:
             results = soak.run(given, Path(directory), out)
+        elif given.large:
+            results = large.run(given, Path(directory), out)
+            large.table(results, out)
         elif given.types:
             results = datatypes.run(given, Path(directory), out)
         elif given.memory:

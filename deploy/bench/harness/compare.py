@@ -44,7 +44,10 @@ def run(given, directory, out):
 
 
 def first_side(given, where, scenario):
-    """What Balsa is compared with: Redis, or another build of Balsa."""
+    """What Balsa is compared with: Redis, another build of Balsa, or a cluster with another number of groups."""
+    if given.against_groups:
+        name = f"groups-{given.against_groups}"
+        return BalsaCluster(where, (given.against or given.balsa).resolve(), groups=given.against_groups, name=name)
     if given.against is None:
         return RedisTarget(where, 0 if scenario == "a" else 2)
     return balsa_side(given, where, scenario, given.against.resolve(), "before")

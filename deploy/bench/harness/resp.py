@@ -53,10 +53,9 @@ class Client:
             count = min(batch, keys - first)
             self.socket.sendall(b"".join(
                 encode((b"SET", b"key:%012d" % key, value)) for key in range(first, first + count)))
-            for _ in range(count):
-                reply = self.reply()
-                if isinstance(reply, ReplyError):
-                    raise reply
+            if self.file.peek(5)[:1] == b"+" and self.file.read(5 * count) == b"+OK\r\n" * count:
+                continue
+            raise self.reply() if self.file.peek(1)[:1] == b"-" else ReplyError("not every SET was answered with OK")
 
 
 class ReplyError(Exception):

@@ -126,7 +126,7 @@ class RedisTarget(Target):
         for i, port in enumerate(self.ports):
             title = f"{self.name}" if i == 0 else f"{self.name} replica {i}"
             data = self.directory / f"data{i}"
-            data.mkdir()
+            data.mkdir(exist_ok=True)
             command = [self.program, "--port", str(port), "--bind", "127.0.0.1", "--dir", str(data), "--save", ""]
             if self.persistent:
                 command += ["--appendonly", "yes", "--appendfsync", "always"]
@@ -156,7 +156,7 @@ class BalsaServer(Target):
 
     def start(self):
         data = self.directory / "data"
-        data.mkdir()
+        data.mkdir(exist_ok=True)
         command = [str(self.launcher), "server", "--port", str(self.port), "--dir", str(data),
                    "--appendfsync", "always"]
         self.launch("balsa", command, self.port)
@@ -175,7 +175,7 @@ class BalsaCluster(Target):
         self.launcher = launcher
         self.nodes = nodes
         self.groups = groups
-        offsets = [0] + [i + d for i in range(1, nodes + 1) for d in (0, 100, 10_000)]
+        offsets = [0, 200] + [i + d for i in range(1, nodes + 1) for d in (0, 100, 200, 10_000)]
         self.port = free_ports(offsets)[0]
 
     def start(self):

@@ -38,6 +38,17 @@ storage:
   size: 10Gi
   className: ""
 
+backup:
+  # s3://bucket/name. Empty: none are kept.
+  to: ""
+  every: 6h
+  # How long a moment can be restored. Empty: for ever.
+  for: 7d
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and maybe AWS_REGION and AWS_ENDPOINT_URL.
+  credentials: ""
+  # A secret whose key `key` seals the backups. Empty: they are not sealed.
+  keySecret: ""
+
 service:
   type: ClusterIP
   port: 6379

@@ -46,6 +46,19 @@ groups:
         annotations:
           summary: "group {{ $labels.group }} has changed its leader {{ $value }} times in 15 minutes"
           description: Nodes lose sight of each other. Look for busy processors, slow disks and the network.
+      - alert: BalsaBackupFails
+        expr: max by (job, instance) (balsa_backup_failing) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write backups"
+          description: The node's log says why. Changes wait on its disk meanwhile, and writes go on.
+      - alert: BalsaBackupOld
+        expr: time() - max by (job) (balsa_backup_last_timestamp_seconds > 0) > 2 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "the newest backup is {{ $value | humanizeDuration }} old"
+          description: See backup-to and backup-every, and the log of the node that leads the first group.
       - alert: BalsaSlowDisk
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_fsync_seconds_bucket[5m]))) > 0.1
         for: 10m
@@ -80,3 +93,43 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           description: New files are taken up without a restart.
+      - alert: BalsaReplicaIll
+        expr: balsa_group_well == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no entries of group {{ $labels.group }}"
+          description: "`balsa status` says why. A full disk, or one that fails."
+      - alert: BalsaSlowRequests
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_request_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "one request in a hundred takes {{ $value | humanizeDuration }} at {{ $labels.instance }}"
+          description: "`BALSA SLOW` and the console's page Slow say where the time goes."
+      - alert: BalsaLongPauses
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_gc_pause_seconds_bucket[15m]))) > 0.25
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} pauses for {{ $value | humanizeDuration }}"
+          description: After 350 ms the others elect another leader. Give the process a larger heap (-Xmx in BALSA_JAVA_OPTS).
+      - alert: BalsaSnapshotFails
+        expr: redis_aof_last_bgrewrite_status == 0 or redis_rdb_last_bgsave_status == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} could not write its last snapshot or dump"
+          description: Its log grows meanwhile. The node's log says why, as a rule there is no room on the disk.
+      - alert: BalsaClientsRefused
+        expr: increase(redis_rejected_connections_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses connections"
+          description: There are as many as maxclients allows. CLIENT LIST says whose they are.
+      - alert: BalsaFault
+        expr: increase(redis_unexpected_error_replies[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a command has failed at {{ $labels.instance }} for a fault in Balsa"
+          description: It was answered with an error, the same on every replica. The node's log has the command. Please report it.

@@ -86,6 +86,10 @@ spec:
             - {name: BALSA_REQUIREPASS_FILE, value: /etc/balsa/auth/password}
             - {name: BALSA_CLUSTER_SECRET_FILE, value: /etc/balsa/auth/cluster-secret}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with .Values.backup.credentials }}
+          envFrom:
+            - secretRef: {name: {{ . }}}
+          {{- end }}
           ports:
             - {name: redis, containerPort: 6379}
             - {name: cluster, containerPort: 6479}
@@ -113,6 +117,9 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: conf, mountPath: /etc/balsa/conf, readOnly: true}
             - {name: auth, mountPath: /etc/balsa/auth, readOnly: true}
+            {{- if .Values.backup.keySecret }}
+            - {name: backup, mountPath: /etc/balsa/backup, readOnly: true}
+            {{- end }}
             {{- if .Values.users.existingSecret }}
             - {name: users, mountPath: /etc/balsa/users, readOnly: true}
             {{- end }}
@@ -123,6 +130,9 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: conf, configMap: {name: {{ $name }}}}
         - {name: auth, secret: {secretName: {{ include "balsa.secret" . }}, defaultMode: 0440}}
+        {{- if .Values.backup.keySecret }}
+        - {name: backup, secret: {secretName: {{ .Values.backup.keySecret }}, defaultMode: 0440}}
+        {{- end }}
         {{- if .Values.users.existingSecret }}
         - {name: users, secret: {secretName: {{ .Values.users.existingSecret }}, defaultMode: 0440}}
         {{- end }}

@@ -1,0 +1,126 @@
+"""Ten times more: many keys, huge collections, long values and many clients, on one server after the other."""
+
+import subprocess
+import time
+from argparse import Namespace
+from pathlib import Path
+from typing import Any, TextIO
+
+from harness import memory
+from harness.datatypes import send
+from harness.resp import Client
+from harness.soak import Probe
+from harness.targets import BalsaServer, RedisTarget, Target
+
+VALUE_BYTES = 64
+LONG_BYTES = 1_000_000
+LONG_REQUESTS = 2_000
+CONNECTIONS = 10_000
+# Of run_elements' structures, those that grow to one large value.
+COLLECTIONS = ("member of a sorted set (16 bytes)", "member of a set (16 bytes)", "element of a list (16 bytes)")
+
+
+def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
+    """Rows of a name and a figure for each side."""
+    figures: dict[str, dict[str, float]] = {}
+    for side in ("redis", "balsa"):
+        target: Target = (RedisTarget(directory, 0, name=side) if side == "redis" or given.self_test
+                          else BalsaServer(directory, given.balsa))
+        with target:
+            for name, figure in measure(given, target):
+                figures.setdefault(name, {})[side] = figure
+                print(f"  {side:<6} {name:<58}{figure:>14,.1f}", file=out, flush=True)
+    return [{"name": name, **sides, "error": None} for name, sides in figures.items()]
+
+
+def measure(given: Namespace, target: Target):
+    """Names and figures, as they come."""
+    empty = target.rss_bytes()
+    with Client(target.load_port(), timeout=600) as client:
+        yield "keys: seconds to fill", seconds(lambda: client.fill(given.keys, VALUE_BYTES))
+        yield "keys: used_memory, bytes a key", memory.used_memory(client) / given.keys
+        yield "keys: resident, bytes a key", (target.rss_bytes() - empty) / given.keys
+        took, worst = watched(target, lambda: snapshot(client))
+        yield "keys: seconds of a snapshot", took
+        yield "keys: worst reply meanwhile, ms", worst
+        # So that Redis, too, begins with a dump.
+        if isinstance(target, RedisTarget):
+            client.call("BGREWRITEAOF")
+            wait(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled")
+    target.stop()
+    yield "keys: seconds of a restart", seconds(target.start)
+    with Client(target.load_port(), timeout=600) as client:
+        if client.call("DBSIZE") < given.keys:
+            raise ValueError("keys are missing after the restart")
+        client.call("FLUSHALL")
+    yield from collections(given, target)
+    yield f"SET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "set", 10, LONG_REQUESTS, LONG_BYTES)
+    yield f"GET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "get", 10, LONG_REQUESTS, LONG_BYTES)
+    yield f"SET a second, {CONNECTIONS:,} connections", rate(target, "set", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
+    yield f"GET a second, {CONNECTIONS:,} connections", rate(target, "get", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
+
+
+def collections(given: Namespace, target: Target):
+    for name, (count, fill) in memory.elements(given.keys).items():
+        if name in COLLECTIONS:
+            name = name.removesuffix(" (16 bytes)")
+            with Client(target.load_port(), timeout=600) as client:
+                before = settled(client)
+                yield f"{name}: seconds to fill", seconds(lambda: send(target.load_port(), fill()))
+                yield f"{name}: used_memory, bytes", (memory.used_memory(client) - before) / count
+                key = client.call("RANDOMKEY")
+                yield f"{name}: worst reply at UNLINK, ms", watched(target, lambda: client.call("UNLINK", key))[1]
+
+
+def seconds(work) -> float:
+    begun = time.monotonic()
+    work()
+    return time.monotonic() - begun
+
+
+def watched(target: Target, work) -> tuple[float, float]:
+    """How long it took, and the longest that another client waited meanwhile and in the second after it."""
+    probe = Probe(target.load_port())
+    probe.start()
+    took = seconds(work)
+    time.sleep(1)
+    probe.stopped.set()
+    probe.join()
+    if probe.error:
+        raise ValueError(probe.error)
+    return took, probe.take()[0][-1]
+
+
+def settled(client: Client) -> int:
+    """used_memory, as soon as it falls no more: what was removed is freed little by little."""
+    before, now = 0, memory.used_memory(client)
+    while now != before:
+        time.sleep(0.5)
+        before, now = now, min(now, memory.used_memory(client))
+    return now
+
+
+def snapshot(client: Client) -> None:
+    client.call("BGSAVE")
+    wait(client, "rdb_bgsave_in_progress")
+
+
+def wait(client: Client, *fields: str) -> None:
+    while any(client.info("persistence").get(field, "0") != "0" for field in fields):
+        time.sleep(0.05)
+
+
+def rate(target: Target, command: str, clients: int, requests: int, value_bytes: int) -> float:
+    """Commands a second, by redis-benchmark."""
+    said = subprocess.run(
+        ["redis-benchmark", "-h", "127.0.0.1", "-p", str(target.load_port()), "-c", str(clients), "-n", str(requests), "-r", "100",
+         "-d", str(value_bytes), "-t", command, "--csv"], capture_output=True, text=True, check=True).stdout
+    return float(said.splitlines()[-1].split(",")[1].strip('"'))
+
+
+def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    line = "{:<58}{:>14}{:>14}{:>8}"
+    print("\n" + line.format("", "redis", "balsa", "ratio"), file=out)
+    for row in rows:
+        redis, balsa = row["redis"], row["balsa"]
+        print(line.format(row["name"], f"{redis:,.1f}", f"{balsa:,.1f}", f"{balsa / redis:.2f}" if redis else "-"), file=out)

@@ -1,0 +1,1 @@
+../helm/balsa/files/alerts.yaml
