@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What people type who know Redis Cluster: redis-cli looks at it, a replica takes over, a dead node is forgotten. */
 class RedisToolsTest {
+    private static final Pattern SLOTS_OF_A_MASTER = Pattern.compile("\\| (\\d+) slots \\|");
+
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
@@ -80,7 +83,10 @@ class RedisToolsTest {
             assertThat(redisCli("--cluster", "check", node.ports().clusterAddress()))
                     .contains("[OK] All nodes agree about slots configuration", "[OK] All 16384 slots covered")
                     .doesNotContain("[ERR]", "[WARNING]");
-            assertThat(redisCli("--cluster", "info", node.ports().clusterAddress())).contains("[OK]", "16384 slots");
+            String info = redisCli("--cluster", "info", node.ports().clusterAddress());
+            assertThat(info).contains("[OK]");
+            int slots = SLOTS_OF_A_MASTER.matcher(info).results().mapToInt(row -> Integer.parseInt(row.group(1))).sum();
+            assertThat(slots).as(info).isEqualTo(16384);
         });
     }
 
