@@ -3,8 +3,10 @@ package dev.balsa.chaos;
 import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import java.io.IOException;
@@ -21,13 +23,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Leaders die, stand still and hand over under clients of a proxy that never connect again and never repeat anything:
- * each write has its one reply, and has happened once. {@code -Dbalsa.kills=100} takes as many leaders.
+ * Leaders die, stand still, are cut off and hand over under clients of a proxy that never connect again and never
+ * repeat anything: each write has its one reply, and has happened once. {@code -Dbalsa.kills=100} takes as many.
  */
 @EnabledIfSystemProperty(named = "balsa.kills", matches = "[0-9]+", disabledReason = "by hand: -Dbalsa.kills=100")
 class FailoverPauseTest {
     private static final int LEADERS = Integer.getInteger("balsa.kills", 4);
-    private static final int CLIENTS = Integer.getInteger("balsa.clients", 12);
+    private static final int CLIENTS = Integer.getInteger("balsa.clients", 50);
     private static final int PIPELINE = 8;
     private static final int TIMEOUT_MILLIS = 120_000;
 
@@ -46,19 +48,18 @@ class FailoverPauseTest {
 
     @Test
     void no_client_of_a_proxy_sees_more_than_a_pause_and_every_write_happens_once() throws Exception {
-        // Leaders change when this test says so, also on a machine that is busy.
-        try (TestCluster cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0",
-                "election-timeout-millis 1500")) {
+        assumeTrue(Namespaces.available(), "needs root, for partitions");
+        try (Namespaces network = Namespaces.create(3);
+                TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1,
+                        "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
-            awaitNumbers(cluster);
-            serve(cluster);
+            serve(cluster, network);
         }
     }
 
-    private void serve(TestCluster cluster) throws Exception {
-        try (LocalProxy proxy = new LocalProxy(cluster.node(1), "--resume-writes-millis", "100000",
-                "--route-timeout-millis", "100000", "--busy-wait-millis", "100000")) {
+    private void serve(TestCluster cluster, Namespaces network) throws Exception {
+        try (LocalProxy proxy = new LocalProxy(cluster.node(1))) {
             List<Thread> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 Work work = List.<Work>of(this::increment, this::append, this::pipeline, this::push, this::take)
@@ -69,7 +70,7 @@ class FailoverPauseTest {
             for (int round = 0; round < LEADERS && wrong.isEmpty(); round++) {
                 awaitReplies(500);
                 NodeProcess leader = Until.oneLeads(cluster);
-                disturb(leader, round);
+                disturb(leader, network, round);
                 Until.allServe(cluster);
             }
             awaitReplies(500);
@@ -84,17 +85,8 @@ class FailoverPauseTest {
                 longestNanos.get() / 1_000_000);
     }
 
-    /** Until the members have told the leader that they can: from then on it is so for good. */
-    private static void awaitNumbers(TestCluster cluster) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            try (RespSocket socket = Until.oneLeads(cluster).ports().connectCluster(TIMEOUT_MILLIS)) {
-                return socket.call("BALSA", "GROUP", "0", "BALSA", "SENDER", "OPEN", "1", "2").equals("+OK");
-            }
-        });
-    }
-
-    private void disturb(NodeProcess leader, int round) throws Exception {
-        switch (round % 4) {
+    private void disturb(NodeProcess leader, Namespaces network, int round) throws Exception {
+        switch (round % 5) {
             case 0 -> {
                 leader.kill();
                 awaitReplies(100);
@@ -106,6 +98,11 @@ class FailoverPauseTest {
                 leader.resume();
             }
             case 2 -> leader.ports().ask("FAILOVER");
+            case 3 -> {
+                network.isolate(leader.number());
+                awaitReplies(200);
+                network.heal(leader.number());
+            }
             default -> {
                 leader.stop();
                 leader.start();

@@ -106,6 +106,8 @@ final class Transfers {
             String amount = Integer.toString(1 + transfer * 31 % AMOUNTS);
             send(socket, TAKE, PLACES[transfer % 3], transfer, amount);
             send(socket, GIVE, PLACES[(transfer + 1) % 3], transfer, amount);
+            // A moment has all of a command over several groups, or nothing.
+            socket.call("MSET", "{a}both:" + number, "" + transfer, "{b}both:" + number, "" + transfer);
             end();
         }
 
@@ -155,6 +157,9 @@ final class Transfers {
             sum += out > in ? amount : 0;
             if (sum != 0 || out - in < 0 || out - in > 1) {
                 wrong.add("client " + number + ": sum " + sum + ", " + out + " left, " + in + " arrived");
+            }
+            if (!restored.call("GET", "{a}both:" + number).equals(restored.call("GET", "{b}both:" + number))) {
+                wrong.add("client " + number + ": half of an MSET");
             }
             if (in < done && ended[(int) in + 1] < moment) {
                 wrong.add("client " + number + ": transfer " + (in + 1) + " was done before " + moment + " and is lost");

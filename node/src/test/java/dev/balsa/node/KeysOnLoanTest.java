@@ -30,6 +30,7 @@ class KeysOnLoanTest {
     Path directory;
 
     private int clusterPort;
+    private int patienceMillis = 100;
     private LocalNode node;
     private RawClient client;
     private RawClient front;
@@ -40,8 +41,7 @@ class KeysOnLoanTest {
     @BeforeEach
     void start() throws IOException {
         clusterPort = Ports.free();
-        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort,
-                "--commands-span-groups", "yes");
+        node = LocalNode.start(directory, "--groups", "" + GROUPS, "--cluster-port", "" + clusterPort);
         client = client(node.port());
         front = client(clusterPort);
         lent = key(0);
@@ -73,7 +73,7 @@ class KeysOnLoanTest {
     }
 
     private String lend(int id) throws IOException {
-        return front.call("BALSA GROUP 0 BALSA LEND " + id + " 1 1000 0 " + lent);
+        return front.call("BALSA GROUP 0 BALSA LEND " + id + " 1 1000 " + patienceMillis + " VALUES 0 " + lent);
     }
 
     private String value() throws IOException {
@@ -82,6 +82,7 @@ class KeysOnLoanTest {
 
     @Test
     void nobody_sees_a_key_that_is_lent_until_it_is_back() throws IOException {
+        patienceMillis = 60_000;
         assertThat(lend(1)).startsWith("*4");
         client.send("GET", lent);
         try (RawClient other = client(node.port())) {
@@ -107,11 +108,12 @@ class KeysOnLoanTest {
 
     private String settle(int id) throws IOException {
         String command = " MSET " + lent + " 7 " + own + " 7";
-        return front.call("BALSA GROUP 1 BALSA SETTLE " + id + " " + LATER + " 2 1 0 0 " + lent + command);
+        return front.call("BALSA GROUP 1 BALSA SETTLE " + id + " " + LATER + " 2 1 0 1000 - 0 " + lent + command);
     }
 
     @Test
     void what_was_settled_takes_effect_though_nobody_returns_it() throws IOException {
+        patienceMillis = 60_000;
         assertThat(lend(1)).startsWith("*4");
         assertThat(settle(1)).startsWith("*2 +OK");
         front.close();
@@ -120,12 +122,93 @@ class KeysOnLoanTest {
     }
 
     @Test
-    void what_has_become_of_a_command_is_known_until_all_is_back() throws IOException {
+    void what_has_become_of_a_command_is_known_until_its_front_has_heard_it() throws IOException {
+        patienceMillis = 60_000;
         assertThat(lend(1)).startsWith("*4");
         assertThat(settle(1)).startsWith("*2 +OK");
         assertThat(front.call("BALSA GROUP 1 BALSA OUTCOME 1")).startsWith("*2 +OK");
         assertThat(value()).isEqualTo("$1 7");
-        await().atMost(PATIENCE).until(() -> front.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*-1"));
+        await().atMost(PATIENCE).until(() -> front.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*2 +OK *0"));
+        assertThat(settle(1)).startsWith("-VOID");
+        assertThat(front.call("BALSA GROUP 1 BALSA SETTLED 1")).startsWith(":");
+        assertThat(front.call("BALSA GROUP 1 BALSA OUTCOME 1")).isEqualTo("*-1");
+    }
+
+    @Test
+    void a_watched_key_that_was_changed_and_is_not_back_yet_ends_a_transaction() throws IOException {
+        patienceMillis = 60_000;
+        assertThat(client.call("WATCH " + lent)).isEqualTo("+OK");
+        assertThat(lend(1)).startsWith("*4");
+        assertThat(settle(1)).startsWith("*2 +OK");
+        assertThat(transaction("SET {b}other 1")).isEqualTo("*-1");
+    }
+
+    private String transaction(String... commands) throws IOException {
+        assertThat(client.call("MULTI")).isEqualTo("+OK");
+        for (String command : commands) {
+            assertThat(client.call(command)).as(command).isEqualTo("+QUEUED");
+        }
+        return client.call("EXEC");
+    }
+
+    @Test
+    void a_transaction_sees_and_changes_whole_databases() throws IOException {
+        assertThat(transaction("SET {b}new 1", "DBSIZE", "KEYS *new", "SWAPDB 0 1", "DBSIZE", "SET {b}late 1",
+                "RANDOMKEY", "SCAN 0"))
+                .isEqualTo("*8 +OK :3 *1 $6 {b}new +OK :0 +OK $7 {b}late *2 $1 0 *1 $7 {b}late");
+        assertThat(client.call("KEYS *")).isEqualTo("*1 $7 {b}late");
+        assertThat(client.call("SWAPDB 0 1")).isEqualTo("+OK");
+        assertThat(client.call("MGET {b}new " + lent + " " + own)).isEqualTo("*3 $1 1 $1 1 $1 2");
+        assertThat(transaction("FLUSHALL", "SET {b}last 1")).isEqualTo("*2 +OK +OK");
+        assertThat(client.call("KEYS *")).isEqualTo("*1 $7 {b}last");
+    }
+
+    @Test
+    void a_transaction_that_does_not_run_empties_no_group() throws IOException {
+        assertThat(client.call("WATCH " + own)).isEqualTo("+OK");
+        assertThat(client.call("INCR " + own)).isEqualTo(":3");
+        assertThat(transaction("FLUSHALL")).isEqualTo("*-1");
+        assertThat(client.call("DBSIZE")).isEqualTo(":2");
+    }
+
+    @Test
+    void sort_follows_its_patterns_to_other_groups() throws IOException {
+        assertThat(client.call("MSET a 2 b 3 c 1")).isEqualTo("+OK");
+        assertThat(client.call("RPUSH list a b")).isEqualTo(":2");
+        assertThat(client.call("SORT list BY * DESC GET *")).isEqualTo("*2 $1 3 $1 2");
+        assertThat(transaction("RPUSH list c", "SORT list BY * GET *")).isEqualTo("*2 :3 *3 $1 1 $1 2 $1 3");
+    }
+
+    @Test
+    void values_that_are_too_large_stay_where_they_are() throws IOException {
+        assertThat(client.call("SETRANGE {b}large 2000000 x")).isEqualTo(":2000001");
+        assertThat(client.call("COPY {b}large {a}large")).isEqualTo(":1");
+        assertThat(client.call("CONFIG SET loan-max-bytes 100")).isEqualTo("+OK");
+        assertThat(client.call("RENAME {b}large {a}x")).contains("-ERR the value of '{b}large'", "hash tag");
+        assertThat(client.call("RENAME {a}large {b}x")).contains("-ERR the value of '{a}large'", "hash tag");
+        assertThat(client.call("EXISTS {a}large {b}large {a}x {b}x")).isEqualTo(":2");
+        // These need no value to go anywhere.
+        assertThat(client.call("MSET {a}large 1 {b}large 1")).isEqualTo("+OK");
+        assertThat(client.call("RPUSH {b}queue first")).isEqualTo(":1");
+        assertThat(client.call("CONFIG SET loan-max-bytes 0")).isEqualTo("+OK");
+        assertThat(client.call("BLPOP {a}queue {b}queue 0")).isEqualTo("*2 $8 {b}queue $5 first");
+    }
+
+    @Test
+    void a_client_waits_for_streams_of_several_groups() throws IOException {
+        assertThat(client.call("XADD a 1 f old")).isEqualTo("$3 1-0");
+        assertThat(client.call("XGROUP CREATE a g 0")).isEqualTo("+OK");
+        assertThat(client.call("XREADGROUP GROUP g c STREAMS a b > >")).startsWith("-NOGROUP No such key 'b'");
+        assertThat(client.call("XGROUP CREATE b g 0 MKSTREAM")).isEqualTo("+OK");
+        assertThat(client.call("XREADGROUP GROUP g c STREAMS a b > >")).contains("old");
+        assertThat(client.call("XREAD BLOCK 20 STREAMS a b $ $")).isEqualTo("*-1");
+        try (RawClient consumer = client(node.port()); RawClient other = client(node.port())) {
+            client.send("XREAD BLOCK 0 STREAMS a b $ 0".split(" ", -1));
+            consumer.send("XREADGROUP GROUP g c BLOCK 0 STREAMS a b > >".split(" ", -1));
+            await().atMost(PATIENCE).until(() -> other.call("INFO clients").contains("blocked_clients:2"));
+            assertThat(other.call("XADD b 2 f new")).isEqualTo("$3 2-0");
+            assertThat(client.reply()).isEqualTo("*1 *2 $1 b *1 *2 $3 2-0 *2 $1 f $3 new").isEqualTo(consumer.reply());
+        }
     }
 
     @Test

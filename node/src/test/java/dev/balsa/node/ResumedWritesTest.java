@@ -96,11 +96,14 @@ class ResumedWritesTest {
     @Test
     void a_leader_that_hands_over_or_ends_is_a_pause() throws Exception {
         startThree();
-        try (Proxy proxy = proxy(); RawClient client = client(proxy.port()); RawClient waiting = client(proxy.port())) {
+        try (Proxy proxy = proxy(); RawClient client = client(proxy.port()); RawClient waiting = client(proxy.port());
+                RawClient reading = client(proxy.port())) {
             assertThat(client.call("SET a 1")).isEqualTo("+OK");
             await().atMost(PATIENCE).until(() -> leader("BALSA GROUP 0 BALSA SENDER OPEN 1 2").equals("+OK"));
             for (int i = 0; i < CHANGES; i++) {
                 waiting.send("BLPOP", "list", "0");
+                reading.send("XREAD", "BLOCK", "0", "STREAMS", "stream", "$");
+                await().atMost(PATIENCE).until(() -> leader("INFO clients").contains("blocked_clients:2"));
                 int leads = leader();
                 boolean ends = i % 2 == 1;
                 try (RawClient other = client(clusterPorts.get(leads))) {
@@ -110,6 +113,8 @@ class ResumedWritesTest {
                 await().atMost(PATIENCE).until(() -> leader() != leads || !ends && !handsOver(leads));
                 assertThat(client.call("RPUSH list " + i)).isEqualTo(":1");
                 assertThat(waiting.reply()).isEqualTo("*2 $4 list $1 " + i);
+                assertThat(client.call("XADD stream 1-" + i + " f v")).isEqualTo("$3 1-" + i);
+                assertThat(reading.reply()).isEqualTo("*1 *2 $6 stream *1 *2 $3 1-" + i + " *2 $1 f $1 v");
                 if (ends) {
                     await().atMost(PATIENCE).until(() -> nodes.get(leads).hasEnded());
                     nodes.set(leads, start(leads));

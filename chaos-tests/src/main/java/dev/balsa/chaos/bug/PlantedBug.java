@@ -8,6 +8,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   double-apply   BatchRefusal, NodeLink: an unknown outcome is taken for "not executed", so the front sends it again
  *   forgets-void   Loans: a command runs although its keys were given back
  *   passes-loans   HeldBack, CommandSlots: nobody waits for keys that are lent
+ *   returns-early  BorrowedKeys: the keys are given back before the command has run
+ *   resumes-blind  Senders: a new leader says that no write of a lost link has run
  * </pre>
  */
 public final class PlantedBug {
@@ -40,8 +44,9 @@ public final class PlantedBug {
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "passes-loans", NO_FSYNC);
+            "passes-loans", "returns-early", "resumes-blind", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
+    private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
     private static final ClassDesc RAFT_GROUP = ClassDesc.of("dev.balsa.raft.RaftGroup");
     private static final ClassDesc READ_DONE = ClassDesc.of("dev.balsa.raft.RaftGroup$ReadDone");
@@ -56,12 +61,11 @@ public final class PlantedBug {
     }
 
     /**
-     * Options of a JVM that is to have a bug.
+     * Options of a JVM that is to have a bug, or {@link Tripwire#AGENT}.
      *
      * @param directory where the agent may be written to
      */
     public static List<String> options(String name, Path directory) throws IOException {
-        check(name);
         Path jar = directory.toAbsolutePath().resolve("agent.jar");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -75,15 +79,31 @@ public final class PlantedBug {
 
     /** Called by the JVM before its main method. */
     public static void premain(String name, Instrumentation instrumentation) {
-        System.out.println("*** planted bug: " + name + " ***");
+        System.out.println("*** planted: " + name + " ***");
         instrumentation.addTransformer(new ClassFileTransformer() {
             @Override
             public byte @Nullable [] transform(@Nullable ClassLoader loader, String type, @Nullable Class<?> before,
                     @Nullable ProtectionDomain domain, byte[] bytes) {
+                if (name.equals(Tripwire.AGENT)) {
+                    return type.startsWith("dev/balsa/node/") || type.startsWith("dev/balsa/proxy/")
+                            ? withTripwires(type, bytes) : null;
+                }
                 ClassTransform change = change(name, type);
                 return change == null ? null : rewrite(bytes, change);
             }
         });
+    }
+
+    private static byte @Nullable [] withTripwires(String type, byte[] bytes) {
+        byte[] changed = null;
+        for (Tripwire.Step step : Tripwire.Step.values()) {
+            if (step.type.equals(type)) {
+                changed = rewrite(changed == null ? bytes : changed, first(step.method, code -> code
+                        .loadConstant(step.name())
+                        .invokestatic(TRIPWIRE, "pass", MethodTypeDesc.ofDescriptor("(Ljava/lang/String;)V"))));
+            }
+        }
+        return changed;
     }
 
     private static byte[] rewrite(byte[] bytes, ClassTransform change) {
@@ -95,25 +115,34 @@ public final class PlantedBug {
         return switch (name + " " + type) {
             case "stale-reads dev/balsa/node/replication/ReadRounds" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::readAtOnce);
-            case "lost-ack dev/balsa/proxy/route/Pending" -> ClassTransform.transformingMethodBodies(
-                    method -> method.methodName().equalsString("outcomeUnknown"), acknowledged());
+            case "lost-ack dev/balsa/proxy/route/Pending" -> first("outcomeUnknown", code -> code.aload(0)
+                    .invokestatic(WRONG, "acknowledge", MethodTypeDesc.of(ConstantDescs.CD_void, REQUEST)).return_());
             case "double-apply dev/balsa/node/replication/BatchRefusal",
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
             case "forgets-void dev/balsa/node/engine/shared/Loans" -> always("maySettle", 1);
             case "passes-loans dev/balsa/node/held/HeldBack" -> always("mustWait", 0);
             case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lent", -1);
+            case "returns-early dev/balsa/proxy/route/BorrowedKeys" -> first("settle", code -> code.aload(0)
+                    .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "giveBack",
+                            MethodTypeDesc.ofDescriptor("([B)V")));
+            case "resumes-blind dev/balsa/node/engine/shared/Senders$Generation" -> first("tell", CodeBuilder::return_);
             default -> null;
         };
     }
 
     /** A method that always answers the same. */
     private static ClassTransform always(String name, int answer) {
+        return first(name, code -> code.loadConstant(answer).ireturn());
+    }
+
+    /** A method that does something else first. */
+    private static ClassTransform first(String name, Consumer<CodeBuilder> instructions) {
         return ClassTransform.transformingMethodBodies(method -> method.methodName().equalsString(name),
                 new CodeTransform() {
                     @Override
                     public void atStart(CodeBuilder code) {
-                        code.loadConstant(answer).ireturn();
+                        instructions.accept(code);
                     }
 
                     @Override
@@ -130,21 +159,6 @@ public final class PlantedBug {
         } else {
             code.with(element);
         }
-    }
-
-    private static CodeTransform acknowledged() {
-        return new CodeTransform() {
-            @Override
-            public void atStart(CodeBuilder code) {
-                code.aload(0).invokestatic(WRONG, "acknowledge", MethodTypeDesc.of(ConstantDescs.CD_void, REQUEST))
-                        .return_();
-            }
-
-            @Override
-            public void accept(CodeBuilder code, CodeElement element) {
-                code.with(element);
-            }
-        };
     }
 
     private static void neverUnknown(CodeBuilder code, CodeElement element) {

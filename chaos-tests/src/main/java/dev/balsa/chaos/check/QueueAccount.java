@@ -26,6 +26,9 @@ public final class QueueAccount implements Checker {
         int unknown = 0;
         boolean drained = false;
         for (Pair pair : history.pairs()) {
+            if (pair.f().equals("move")) {
+                continue; // Within the queue: whatever became of it, it explains no loss.
+            }
             if (pair.f().equals("enqueue")) {
                 in.put(pair.invoke().value(), pair);
             } else if (pair.unknown()) {

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.cluster;
 
+import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,11 +22,14 @@ public final class JavaCommand {
         List<String> command = java();
         command.addAll(jvmOptions);
         ClassArchive archive = archive();
-        // An agent is on this process's class path.
-        if (archive == null || jvmOptions.stream().anyMatch(option -> option.startsWith("-javaagent"))) {
+        if (archive == null) {
             command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         } else {
             command.addAll(archive.options());
+            if (jvmOptions.stream().anyMatch(option -> option.startsWith("-javaagent"))) {
+                // An agent is on this process's class path; the archive's has to come first.
+                command.add(command.removeLast() + File.pathSeparator + System.getProperty("java.class.path"));
+            }
         }
         command.add(MAIN);
         return command;

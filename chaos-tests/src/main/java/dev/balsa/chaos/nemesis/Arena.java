@@ -6,6 +6,7 @@ import dev.balsa.chaos.cluster.Network;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param network null where there are no network namespaces
  * @param disks of the nodes, in their order; empty where there can be none
  * @param clocks of the nodes; null where they cannot be set
+ * @param tripwires the directory where processes look whether they are to stop at a step
  */
 public record Arena(
         TestCluster cluster, @Nullable Network network, List<BlockDisk> disks, @Nullable Clocks clocks,
-        Connections connections) {
+        Connections connections, Path tripwires) {
     /** All connections of clients. */
     public interface Connections {
         /** They break, whatever is on its way. */

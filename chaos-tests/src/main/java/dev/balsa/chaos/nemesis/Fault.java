@@ -25,6 +25,11 @@ public record Fault(String name, String does, Need need, Breakage breakage) {
         return need == Need.CLOCKS;
     }
 
+    /** Whether processes have to stop at steps for it. */
+    public boolean needsTripwires() {
+        return need == Need.TRIPWIRES;
+    }
+
     /** Breaks something. @return what exactly, for the history */
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {
         return breakage.inject(arena, random);

@@ -7,6 +7,7 @@ enum Need {
     DISKS,
     FILES,
     CLOCKS,
+    TRIPWIRES,
     PROXY;
 
     /** Why it is not there, empty if it is. */
@@ -15,7 +16,7 @@ enum Need {
             case NOTHING -> "";
             case NETWORK -> arena.needsNetwork();
             case DISKS -> arena.needsDisks();
-            case FILES -> arena.needsFiles();
+            case FILES, TRIPWIRES -> arena.needsFiles();
             case CLOCKS -> arena.needsClocks();
             case PROXY -> arena.cluster().proxies().isEmpty() ? "needs a proxy of this machine" : "";
         };

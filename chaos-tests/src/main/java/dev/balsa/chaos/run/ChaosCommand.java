@@ -45,6 +45,10 @@ import picocli.CommandLine.Spec;
             "  stale-reads    reads do not ask whether their node still leads",
             "  lost-ack       a write of unknown outcome is answered with OK",
             "  double-apply   a write of unknown outcome is sent again, without its request id",
+            "  forgets-void   a command runs although its keys were given back; needs the fault loan-pause",
+            "  passes-loans   nobody waits for keys that are lent",
+            "  returns-early  keys are given back before their command has run",
+            "  resumes-blind  a new leader says that no write of a lost link has run",
             "  no-fsync       nodes answer before their disks have what they say; needs the fault power-all",
             "",
             "Examples:",
@@ -78,8 +82,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private String time;
 
     @Option(names = "--workload", split = ",", defaultValue = "all", paramLabel = "NAME",
-            description = "Which ones, all at the same time: all, register, counter, append, bank, set, queue, stream, "
-                    + "expiry, lock, pubsub, multi, commands, scripts, large (default all).")
+            description = "Which ones, all at the same time; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> workloads;
 
@@ -108,8 +111,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private @Nullable Path out;
 
     @Option(names = "--bug", defaultValue = "", paramLabel = "NAME",
-            description = "Plants a bug in the nodes: stale-reads, lost-ack, double-apply, forgets-void, "
-                    + "passes-loans, no-fsync.")
+            description = "Plants a bug in the nodes, see below.")
     @SuppressWarnings("NullAway.Init")
     private String bug;
 
@@ -224,7 +226,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private static String table(Result result) {
         StringBuilder text = new StringBuilder();
         for (Result.Part part : result.parts()) {
-            text.append(String.format(Locale.ROOT, "%n%-10s %-9s %s%n%21s%s%s%n", part.workload(),
+            text.append(String.format(Locale.ROOT, "%n%-13s %-9s %s%n%24s%s%s%n", part.workload(),
                     part.verdict().outcome(), part.verdict().summary(), "", part.service().valid() ? "" : "INVALID: ",
                     part.service().summary()));
             for (Verdict.Anomaly anomaly : part.verdict().anomalies()) {

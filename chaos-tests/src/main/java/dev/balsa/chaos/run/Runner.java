@@ -1,6 +1,7 @@
 package dev.balsa.chaos.run;
 
 import dev.balsa.chaos.bug.PlantedBug;
+import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.client.RespSocket;
@@ -151,10 +152,20 @@ public final class Runner {
     }
 
     private void plantBug(TestCluster cluster) throws IOException {
+        List<String> options = new ArrayList<>();
         if (!plan.bug().isEmpty() && !plan.bug().equals(PlantedBug.NO_FSYNC)) {
-            List<String> options = PlantedBug.options(plan.bug(), plan.out());
-            cluster.nodes().forEach(node -> node.jvmOptions(options));
+            options.addAll(PlantedBug.options(plan.bug(), plan.out()));
         }
+        if (plan.faults().stream().anyMatch(Fault::needsTripwires)) {
+            options.addAll(PlantedBug.options(Tripwire.AGENT, plan.out()));
+            options.add("-D" + Tripwire.DIRECTORY + "=" + tripwires());
+        }
+        cluster.nodes().forEach(node -> node.jvmOptions(options));
+        cluster.proxies().forEach(proxy -> proxy.jvmOptions(options));
+    }
+
+    private Path tripwires() throws IOException {
+        return Files.createDirectories(plan.out().toAbsolutePath().resolve("tripwires"));
     }
 
     private void awaitServing(TestCluster cluster) throws InterruptedException {
@@ -176,7 +187,7 @@ public final class Runner {
         for (String name : plan.workloads()) {
             all.add(new Clients(Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime)));
         }
-        Arena arena = new Arena(cluster, network, disks, clocks, connections(all));
+        Arena arena = new Arena(cluster, network, disks, clocks, connections(all), tripwires());
         List<Fault> possible = possible(arena);
         for (Clients clients : all) {
             clients.first();

@@ -3,7 +3,6 @@ package dev.balsa.chaos.workload;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** All workloads by name. Stateless. */
 public final class Workloads {
@@ -23,18 +22,18 @@ public final class Workloads {
                     _ -> new PubSubWorkload()),
             new Row("multi", "a command over several groups is atomic and linearizable in each of them",
                     _ -> new MultiWorkload()),
+            new Row("append-groups", "strictly serializable transactions over several groups",
+                    _ -> new AppendWorkload("append:")),
+            new Row("bank-groups", "the total over several groups never changes", _ -> new BankWorkload("bank:")),
+            new Row("pair-groups", "what MSET writes in several groups is read as a whole", _ -> new PairWorkload()),
+            new Row("queue-groups", "each element moves to another group and comes out once, in order",
+                    _ -> new MovedQueueWorkload()),
             new Row("commands", "every command is answered in time; what was acknowledged happened, once",
                     _ -> new CommandsWorkload()),
             new Row("scripts", "every script ends and is answered; what it wrote before stays, once",
                     _ -> new ScriptsWorkload()),
             new Row("large", "large values are whole, and linearizable per key",
                     limits -> new LargeWorkload(limits.mebibytesMax())));
-
-    /** Only where commands span groups, which a cluster has to be told. */
-    private static final List<Row> SPANNING = List.of(
-            new Row("append-groups", "strictly serializable transactions over several groups",
-                    _ -> new AppendWorkload("append:")),
-            new Row("bank-groups", "the total over several groups never changes", _ -> new BankWorkload("bank:")));
 
     private Workloads() {}
 
@@ -59,14 +58,13 @@ public final class Workloads {
      */
     public record Limits(long slackMillis, int mebibytesMax) {}
 
-    /** Those of any cluster. */
     public static List<String> names() {
         return ROWS.stream().map(Row::name).toList();
     }
 
     /** @throws IllegalArgumentException if there is none of that name */
     public static Row named(String name) {
-        return Stream.concat(ROWS.stream(), SPANNING.stream())
+        return ROWS.stream()
                 .filter(row -> row.name().equals(name.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(

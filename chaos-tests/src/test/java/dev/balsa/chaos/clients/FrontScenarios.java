@@ -65,12 +65,14 @@ abstract class FrontScenarios extends ClientScenarios {
     }
 
     @Test
-    void rename_stays_within_a_group() throws IOException {
+    void rename_and_copy_go_from_group_to_group() throws IOException {
         call(1, "SET", "a", "1");
-        String refusal = "-CROSSSLOT Keys in request don't hash to the same slot";
         for (int node = 1; node <= ClientCluster.NODES; node++) {
-            assertThat(call(node, "RENAME", "a", "b")).isEqualTo(refusal);
-            assertThat(call(node, "COPY", "a", "c")).isEqualTo(refusal);
+            assertThat(call(node, "RENAME", "a", "b")).isEqualTo("+OK");
+            assertThat(call(node, "COPY", "b", "c")).isEqualTo(":1");
+            assertThat(call(node, "MGET", "a", "b", "c")).isEqualTo("*$-1 $1 $1");
+            assertThat(call(node, "RENAME", "c", "a")).isEqualTo("+OK");
+            assertThat(call(node, "DEL", "b")).isEqualTo(":1");
         }
         assertThat(call(2, "RENAME", "a", "{a}2")).isEqualTo("+OK");
         assertThat(call(3, "GET", "{a}2")).isEqualTo("$1");

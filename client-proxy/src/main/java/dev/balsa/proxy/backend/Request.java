@@ -138,6 +138,9 @@ public interface Request {
     /** It has begun to wait for what other clients do. From any thread. */
     default void waits() {}
 
+    /** A leader has had it for a while: if it is refused now, the time for finding another begins anew. */
+    default void hadLeader() {}
+
     /**
      * How its waiting is to end although it was not served, null while it may wait. The backend is told with
      * {@link Backend#unblock}.

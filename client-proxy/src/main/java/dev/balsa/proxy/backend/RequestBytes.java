@@ -24,6 +24,21 @@ public final class RequestBytes {
         return Args.of(arguments);
     }
 
+    /** Some of the arguments, in the same bytes. */
+    public static Args slice(Args args, int from, int to) {
+        Args slice = new Args();
+        slice.reset(args.array());
+        for (int i = from; i < to; i++) {
+            slice.add(args.offset(i), args.length(i));
+        }
+        return slice;
+    }
+
+    /** The request that has these words. */
+    public static Args request(List<byte[]> words) {
+        return Args.of(words.toArray(byte[][]::new));
+    }
+
     /** Copies of all arguments. */
     public static List<byte[]> words(Args args) {
         List<byte[]> words = new ArrayList<>(args.count());

@@ -34,6 +34,11 @@ public final class SlotMap {
         return groupOfSlot[slot];
     }
 
+    /** The group that has a key, or {@link #NONE}. */
+    public int groupOf(byte[] key) {
+        return groupOfSlot[Slots.slot(key, 0, key.length)];
+    }
+
     /** The group that serves all slots, or {@link #NONE} if there are several. */
     public int single() {
         return single;

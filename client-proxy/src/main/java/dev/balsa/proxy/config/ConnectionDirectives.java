@@ -17,14 +17,18 @@ public final class ConnectionDirectives {
                     + "addresses turns it off."),
             live("tcp-keepalive", new Whole(0, Integer.MAX_VALUE), "300",
                     "Seconds after which a silent connection is probed; 0: never."),
-            live("resume-writes-millis", new Whole(0, 3_600_000), "0",
+            live("resume-writes-millis", new Whole(0, 3_600_000), "10000",
                     "How long a write whose leader is lost waits for the next one to say what became of it, or to take "
                     + "it; 0: its connection is closed."),
-            live("commands-span-groups", new Flag(), "no",
+            live("commands-span-groups", new Flag(), "yes",
                     "Whether commands, transactions and scripts run whose keys belong to several groups; no: they "
                     + "answer CROSSSLOT."),
-            live("loan-max-bytes", new Whole(0, 1 << 30), "67108864",
-                    "The most bytes of values that a group lends to such a command."),
+            live("loan-max-bytes", new Kind.Bytes(0, 1 << 30), "67108864",
+                    "The most bytes of values that go from group to group for such a command; at most a 32nd of the "
+                    + "heap."),
+            live("several-groups", new Kind.Choice(List.of("split", "atomic")), "split",
+                    "Whether MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL are atomic in each group, which is "
+                    + "faster, or as a whole."),
             start("http-port", new Whole(0, 65_535), "0", "Port for probes, metrics and the console; 0: closed."),
             start("http-bind", new Words(), "127.0.0.1", "Addresses of http-port."),
             start("http-tls", new Flag(), "no", "Whether http-port speaks TLS, with the certificates below."),

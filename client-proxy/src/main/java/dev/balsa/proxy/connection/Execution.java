@@ -185,6 +185,9 @@ final class Execution implements Requests {
         if (entry.runsScript()) {
             return script(entry, args, group);
         }
+        if (router.needsIds(entry, args, group)) {
+            return wide(entry, args, Router.SEVERAL);
+        }
         if (entry.kind() == CommandEntry.Kind.ALL_GROUPS) {
             scripts.executed(entry);
         }
@@ -215,7 +218,7 @@ final class Execution implements Requests {
 
     /** A script whose keys belong to several groups. */
     private boolean wideScript(CommandEntry entry, Args args) {
-        if (answers.unanswered() > 0 || !scripts.mayGo(entry, args, router.home(entry, args))) {
+        if (answers.unanswered() > 0 || !scripts.mayGo(entry, args, router.home(args))) {
             return false;
         }
         if (!front.monitors().none()) {
@@ -224,7 +227,7 @@ final class Execution implements Requests {
         Pending pending = take(entry).script(scripts.takeSent());
         answers.awaitAlone(pending);
         session.commandDone();
-        router.borrow(pending, args, ScriptRights.along(session.account().user(), entry, args));
+        router.submitWide(pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
         return true;
     }
 
@@ -434,7 +437,7 @@ final class Execution implements Requests {
     }
 
     private boolean wide(CommandEntry entry, Args args, int target) {
-        if (router.isSplit(entry, target)) {
+        if (router.isSplit(entry, target, args)) {
             return split(entry, args);
         }
         if (answers.unanswered() > 0) {

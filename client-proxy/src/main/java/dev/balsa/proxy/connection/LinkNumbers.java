@@ -45,7 +45,7 @@ final class LinkNumbers {
      * @param place of the reply among all of the connection
      */
     ReplySink replies(ReplySink to, CommandEntry entry, Args args, int of, long place) {
-        boolean opens = entry.name().equals("balsa|sender") && args.is(2, "OPEN");
+        boolean opens = entry.name().equals("balsa|sender") && (args.is(2, "OPEN") || args.is(2, "OPENONE"));
         return opens ? new Opening(to, args.number(3), of, place) : to;
     }
 

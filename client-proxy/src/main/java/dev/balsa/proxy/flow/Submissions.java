@@ -25,6 +25,8 @@ public final class Submissions implements Split.Owner {
     private final ReplyRing ring;
     private final GroupOrder order = new GroupOrder();
     private int refused;
+    /** A refused request that has keys of several groups by now: nothing may overtake it. */
+    private @Nullable Pending wide;
     private boolean retryScheduled;
     private boolean closed;
 
@@ -38,7 +40,7 @@ public final class Submissions implements Split.Owner {
 
     /** Whether requests wait to be submitted again; until then no others may be. */
     public boolean anyRefused() {
-        return refused > 0;
+        return refused > 0 || wide != null;
     }
 
     /** Whether the command must wait until others of this connection are answered. */
@@ -80,6 +82,7 @@ public final class Submissions implements Split.Owner {
     @Override
     public void answered(Pending pending) {
         order.answered(pending);
+        wide = pending == wide ? null : wide;
         // A part ends no turn of the connection, which would look after refused ones.
         scheduleRetry();
     }
@@ -90,7 +93,7 @@ public final class Submissions implements Split.Owner {
     @Override
     public void refused(Pending part, Refusal why, Args args) {
         if (!router.refused(part, why, args)) {
-            order.answered(part);
+            answered(part);
             keep(part, why, args);
         }
     }
@@ -178,7 +181,8 @@ public final class Submissions implements Split.Owner {
     private boolean retry(Pending pending, long place) {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
-        if (!late && order.mustWait(pending.entry(), pending.group())) {
+        boolean mayBeWide = why instanceof Refusal.Moving && pending.entry().singleKeyAt() == 0;
+        if (!late && (order.mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
         // Whatever has overtaken it in its group had other keys: its slot refuses all.
@@ -194,7 +198,7 @@ public final class Submissions implements Split.Owner {
         } else {
             submit(pending, args);
         }
-        return pending.state() != Pending.State.REFUSED;
+        return pending.state() != Pending.State.REFUSED && wide == null;
     }
 
     /** Slots have moved: its keys may belong to another group, or to several. */
@@ -202,11 +206,12 @@ public final class Submissions implements Split.Owner {
         int group = router.groupAnew(pending, args, why);
         if (group >= 0) {
             submit(pending, args);
-        } else if (router.isSplit(pending.entry(), group)) {
+        } else if (router.isSplit(pending.entry(), group, args)) {
             Split split = router.split(pending.entry(), args);
             submit(split, pending.split(split));
         } else {
             order.submitted(pending);
+            wide = pending;
             router.submitWide(pending, group, args);
         }
     }

@@ -38,6 +38,7 @@ public final class FrontSettings implements Retry.Limits {
     private volatile RespLimits requestLimits = RespLimits.DEFAULT;
     private volatile DebugAccess debugAccess = DebugAccess.NO;
     private volatile boolean spansGroups;
+    private volatile boolean splitsNothing;
     private volatile int loanMaxBytes = 64 << 20;
 
     /**
@@ -115,6 +116,7 @@ public final class FrontSettings implements Retry.Limits {
     }
 
     /** Number of databases that SELECT allows. */
+    @Override
     public int databases() {
         return databases;
     }
@@ -194,8 +196,13 @@ public final class FrontSettings implements Retry.Limits {
             spansGroups = value.equals("yes");
             return null;
         });
+        settings.onChange("several-groups", value -> {
+            splitsNothing = value.equals("atomic");
+            return null;
+        });
         settings.onChange("loan-max-bytes", value -> {
-            loanMaxBytes = Integer.parseInt(value);
+            // A value is copied several times on its way.
+            loanMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32);
             return null;
         });
         settings.onChange("tcp-keepalive", value -> {
@@ -296,6 +303,11 @@ public final class FrontSettings implements Retry.Limits {
     @Override
     public boolean spansGroups() {
         return spansGroups;
+    }
+
+    @Override
+    public boolean splitsNothing() {
+        return splitsNothing;
     }
 
     @Override

@@ -1,9 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
-import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -11,7 +9,7 @@ import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,78 +23,42 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     private final Router router;
     private final Pending whole;
-    private final Wish wish;
-    private final byte[] nothing;
     private final Runnable again;
     private final List<Pending> parts = new ArrayList<>();
     private @Nullable Future<?> alarm;
     private boolean ended;
 
-    /**
-     * For what a command waits.
-     *
-     * @param kind LIST or ZSET
-     * @param untilNanos when its time is over; 0: never
-     */
-    record Wish(String kind, List<byte[]> keys, long untilNanos) {
-        /** Null: the command does not wait, or not for keys of several groups. */
-        static @Nullable Wish of(CommandSpec spec, Args args, List<byte[]> keys) {
-            String name = spec.name();
-            boolean source = name.equals("blmove") || name.equals("brpoplpush");
-            boolean counted = name.equals("blmpop") || name.equals("bzmpop");
-            if (!source && !counted && !name.matches("b[lr]pop|bzpop(min|max)")) {
-                return null;
-            }
-            double seconds = seconds(args.text(counted ? 1 : args.count() - 1));
-            long until = seconds == 0 ? 0 : Math.max(1, System.nanoTime() + (long) (seconds * 1e9));
-            return new Wish(name.startsWith("bz") ? "ZSET" : "LIST", source ? keys.subList(0, 1) : keys, until);
-        }
-
-        /** The group that runs the command has seen whether it is a number. */
-        private static double seconds(String text) {
-            try {
-                return Math.clamp(Double.parseDouble(text), 0, 1e9);
-            } catch (NumberFormatException _) {
-                return 0;
-            }
-        }
-    }
-
-    /**
-     * Makes one.
-     *
-     * @param nothing the reply when the time is over
-     * @param again runs the command once more
-     */
-    AwaitedKeys(Router router, Pending whole, Wish wish, byte[] nothing, Runnable again) {
+    /** @param again runs the command once more */
+    AwaitedKeys(Router router, Pending whole, Runnable again) {
         this.router = router;
         this.whole = whole;
-        this.wish = wish;
-        this.nothing = nothing;
         this.again = again;
     }
 
-    void start() {
+    /** When a timeout that begins now is over; 0: never. */
+    static long untilNanos(double seconds) {
+        return seconds == 0 ? 0 : System.nanoTime() + (long) (Math.clamp(seconds, 0, 1e9) * 1e9) | 1;
+    }
+
+    /** @param questions for each group a read that is answered when there is something */
+    void start(Map<Integer, List<byte[]>> questions, long untilNanos) {
         whole.servedBy(this);
         whole.waits();
         if (whole.unblocked() != null) {
             var _ = unblock(whole);
             return;
         }
-        if (wish.untilNanos != 0) {
-            alarm = whole.loop().schedule(() -> end(() -> whole.reply(nothing, 0, nothing.length)),
-                    wish.untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        if (untilNanos != 0) {
+            alarm = whole.loop().schedule(() -> end(() -> router.answerNil(whole)), untilNanos - System.nanoTime(),
+                    TimeUnit.NANOSECONDS);
         }
-        TreeMap<Integer, List<byte[]>> groups = new TreeMap<>();
-        for (byte[] key : wish.keys) {
-            int group = router.slots().groupOf(Slots.slot(key, 0, key.length));
-            groups.computeIfAbsent(group, _ -> RequestBytes.words("BALSA", "AWAIT", wish.kind)).add(key);
-        }
-        groups.forEach((group, words) -> {
-            Args args = Args.of(words.toArray(byte[][]::new));
+        questions.forEach((group, words) -> {
+            Args args = RequestBytes.request(words);
             CommandEntry entry = router.commands().find(args);
             Backend backend = router.backendOf(group);
-            if (!ended && entry != null && backend != null) {
+            if (entry == null || backend == null) {
+                lookAgain(PAUSE_MILLIS);
+            } else if (!ended) {
                 Pending part = new Pending().begin(this, whole.loop(), entry);
                 part.session(whole.database(), 2, whole.clientId()).target(group, SlotMap.NONE).servedBy(backend);
                 parts.add(part);
@@ -124,8 +86,17 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     private void lookAgain(long delayMillis) {
         end(() -> {
-            var _ = whole.loop().schedule(again, delayMillis, TimeUnit.MILLISECONDS);
+            var _ = whole.loop().schedule(this::runAgain, delayMillis, TimeUnit.MILLISECONDS);
         });
+    }
+
+    /** Nothing is taken for a client that has left meanwhile. */
+    private void runAgain() {
+        if (whole.unblocked() == null) {
+            again.run();
+        } else {
+            router.answerUnblocked(whole);
+        }
     }
 
     @Override
@@ -141,7 +112,7 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     @Override
     public void replied(Pending part, byte[] bytes, int offset, int length) {
-        boolean there = bytes[offset] == ':';
+        boolean there = bytes[offset] != '-';
         part.keepReply(bytes, offset, 0);
         lookAgain(there ? 0 : PAUSE_MILLIS);
     }

@@ -2,21 +2,24 @@ package dev.balsa.proxy.route;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.GroupStep.Answer;
 import dev.balsa.proxy.route.GroupStep.Client;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /*
  *     lenders, in the order of their ids    LEND ─► LEND ─►           RETURN, to all at once
@@ -31,51 +34,81 @@ final class BorrowedKeys {
     /** The error of what may be tried again. */
     static final String AGAIN = "TRYAGAIN a group that has some of the keys does not answer";
 
+    private static final String NO_LOAN = "NOLOAN";
+    private static final String TOO_LARGE = "TOOLARGE";
     private static final int PAUSE_MILLIS = 2;
     private static final int CHANGE_WORDS = 5;
     private static final byte[] NOTHING_DONE = {};
+    /** A command that needs more waits for its turn. */
+    private static final int SMALL_BYTES = 1 << 20;
+    private static final int PATIENCE_MILLIS = 1_000;
+    private static final int LARGE_PATIENCE_MILLIS = 8_000;
 
     private final Router router;
     private final Borrower borrower;
     private final Pending whole;
     private final Client client;
     private final WideCommand command;
-    private final long deadlineNanos;
-    private TreeMap<Integer, Set<byte[]>> lenders = new TreeMap<>();
+    private final Consumer<byte[]> answer;
+    private final TreeMap<Integer, Set<byte[]>> lenders = new TreeMap<>();
     private final List<byte[]> values = new ArrayList<>();
     /** Lenders that may have lent something. */
     private final List<Integer> asked = new ArrayList<>();
+    private long deadlineNanos;
+    private SlotMap slots;
+    private @Nullable WholeDatabases databases;
+    private boolean large;
     private int home;
     private long id;
     private long began;
 
-    BorrowedKeys(Router router, Borrower borrower, Pending whole, WideCommand command) {
+    /** @param answer called with the command's reply; if it does not run, {@code whole} gets an error */
+    BorrowedKeys(Router router, Pending whole, WideCommand command, Consumer<byte[]> answer) {
         this.router = router;
-        this.borrower = borrower;
+        this.borrower = router.borrower();
         this.whole = whole;
         this.command = command;
-        this.client = new Client(whole.loop(), whole.database(), whole.protocol(), whole.clientId(), whole.origin());
-        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(router.limits().routeTimeoutMillis());
+        this.answer = answer;
+        this.client = Client.of(whole);
+        this.slots = router.slots();
     }
 
     void start() {
+        deadlineNanos = router.deadlineNanos();
+        long bytes = LongCommands.bytes(command.args());
+        if (bytes > Math.max(SMALL_BYTES, router.limits().loanMaxBytes())) {
+            failed("ERR a command with keys of several groups is longer than loan-max-bytes allows: give keys that are"
+                    + " used together a hash tag, as in {user1}:name");
+        } else if (bytes > SMALL_BYTES && !large) {
+            beginAsLarge();
+        } else {
+            attempt();
+        }
+    }
+
+    private void beginAsLarge() {
+        giveBack(NOTHING_DONE);
+        large = true;
+        borrower.awaitTurn(this::start);
+    }
+
+    private void attempt() {
+        new SortedKeys(router, client, command, this::borrow, this::failed).start();
+    }
+
+    private void borrow(List<byte[]> keys) {
         id = borrower.nextId();
         values.clear();
-        asked.clear();
-        lenders = new TreeMap<>();
-        SlotMap slots = router.slots();
-        for (byte[] key : command.keys()) {
-            int group = slots.groupOf(Slots.slot(key, 0, key.length));
-            if (group == SlotMap.NONE) {
-                end(SlotMap.NONE, () -> router.fail(whole, Router.NOT_SERVED));
-                return;
-            }
-            lenders.computeIfAbsent(group, _ -> new TreeSet<>(Arrays::compare)).add(key);
+        lenders.clear();
+        slots = router.slots();
+        databases = command.needsAllGroups() ? new WholeDatabases(router, client, command) : null;
+        for (int i = 0; databases != null && i < slots.count(); i++) {
+            lenders.put(slots.group(i), new TreeSet<>(Arrays::compare));
         }
-        home = lenders.isEmpty() ? slots.group(0) : lenders.lastKey();
-        if (!lenders.keySet().containsAll(command.marked())) {
-            // A watched key has gone to another group, and its mark with it.
-            end(SlotMap.NONE, () -> router.answerNil(whole));
+        keys.forEach(key -> lenders.computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare)).add(key));
+        home = command.home(slots);
+        if (home == SlotMap.NONE || lenders.containsKey(SlotMap.NONE)) {
+            failed(Router.NOT_SERVED);
             return;
         }
         lenders.remove(home);
@@ -95,20 +128,29 @@ final class BorrowedKeys {
                 return;
             }
         }
-        settle();
+        if (databases == null) {
+            settle();
+        } else {
+            databases.read(lenders, values, this::settle, this::failed);
+        }
     }
 
     private void lend(int lender, Set<byte[]> keys) {
-        List<byte[]> words = words("BALSA", "LEND", id, home, router.limits().loanMaxBytes());
-        words.addAll(command.marks(lender));
+        long most = Math.min(router.limits().loanMaxBytes(), large ? Long.MAX_VALUE : SMALL_BYTES);
+        long left = Math.max(0, most - values.stream().mapToLong(word -> word.length).sum());
+        List<byte[]> words = words("BALSA", "LEND", id, home, left, large ? LARGE_PATIENCE_MILLIS : PATIENCE_MILLIS,
+                command.loanKind());
+        words.addAll(command.marks(slots, lender));
         words.addAll(keys);
         send(lender, words, new Answer() {
             @Override
             public void replied(byte[] reply) {
                 if (reply[0] == '-') {
-                    asked.removeLast();
+                    if (ReplyBytes.errorLine(reply).startsWith(NO_LOAN)) {
+                        asked.removeLast();
+                    }
                     failed(ReplyBytes.errorLine(reply));
-                } else if (reply[1] == '-') {
+                } else if (ReplyBytes.isNil(reply, 0)) {
                     asked.removeLast();
                     giveBack(NOTHING_DONE);
                     end(SlotMap.NONE, () -> router.answerNil(whole));
@@ -131,20 +173,28 @@ final class BorrowedKeys {
         });
     }
 
-    private void send(int group, List<byte[]> words, Answer answer) {
-        GroupStep.send(router, client, group, Args.of(words.toArray(byte[][]::new)), answer);
+    private void send(int group, List<byte[]> words, Answer to) {
+        GroupStep.send(router, client, group, RequestBytes.request(words), to);
     }
 
     // -- what did not come about ------------------------------------------------------------------------------------
 
     /** Nothing has happened. An error is the client's answer, but for those that only groups understand. */
     private void failed(String line) {
-        if (line.startsWith("VOID") || line.startsWith("TRYAGAIN")) {
-            again(AGAIN);
-            return;
+        boolean late = line.startsWith("VOID");
+        if (late) {
+            borrower.forgetTime(home);
         }
-        giveBack(NOTHING_DONE);
-        end(SlotMap.NONE, () -> router.fail(whole, line.startsWith("NOLOAN") ? Router.CROSSSLOT : line));
+        if (!large && (line.startsWith(TOO_LARGE) || late && databases != null)) {
+            beginAsLarge();
+        } else if (late || line.startsWith("TRYAGAIN")) {
+            again(AGAIN);
+        } else {
+            giveBack(NOTHING_DONE);
+            boolean old = line.startsWith("ERR unknown subcommand");
+            end(SlotMap.NONE, line.startsWith(NO_LOAN) || old ? () -> router.withoutLoans(whole, command)
+                    : () -> router.fail(whole, line.replaceFirst("^" + TOO_LARGE, "ERR")));
+        }
     }
 
     private void notDone(Refusal why) {
@@ -162,7 +212,7 @@ final class BorrowedKeys {
         if (System.nanoTime() - deadlineNanos > 0) {
             end(SlotMap.NONE, () -> router.fail(whole, line));
         } else {
-            var _ = client.loop().schedule(this::start, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = client.loop().schedule(this::attempt, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -170,14 +220,17 @@ final class BorrowedKeys {
 
     private void settle() {
         int keys = lenders.values().stream().mapToInt(Set::size).sum();
+        BitSet wholes = new BitSet();
+        lenders.keySet().forEach(lender -> wholes.set(lender, databases != null));
         List<byte[]> words = words("BALSA", command.needsMemory() ? "SETTLE" : "SETTLEFREE", id, began,
-                client.protocol(), keys, values.size() / 4);
+                client.protocol(), keys, values.size() / 4, router.limits().loanMaxBytes(),
+                wholes.isEmpty() ? "-" : Slots.text(wholes));
         lenders.forEach((lender, names) -> names.forEach(name -> {
             words.addAll(words(lender));
             words.add(name);
         }));
         words.addAll(values);
-        words.addAll(command.words(home));
+        words.addAll(command.words(slots, home));
         values.clear();
         send(home, words, new Answer() {
             @Override
@@ -196,16 +249,17 @@ final class BorrowedKeys {
 
             @Override
             public void unknown() {
+                deadlineNanos = router.deadlineNanos();
                 askOutcome();
             }
         });
     }
 
     private void askOutcome() {
-        send(home, words("BALSA", "OUTCOME", id), new Answer() {
+        send(home, words("BALSA", "OUTCOME", id, began), new Answer() {
             @Override
             public void replied(byte[] reply) {
-                if (reply[0] == '*' && reply[1] == '-') {
+                if (ReplyBytes.isNil(reply, 0)) {
                     again(AGAIN);
                 } else if (reply[0] == '*') {
                     done(reply);
@@ -234,24 +288,36 @@ final class BorrowedKeys {
     /** It has run: the client has its answer, and the lenders get their keys. */
     private void done(byte[] reply) {
         int from = ReplyBytes.lineEnd(reply, 0);
-        int length = new RespReplyDecoder().decode(reply, from, reply.length);
-        giveBack(Arrays.copyOfRange(reply, from + length, reply.length));
-        AwaitedKeys.Wish wish = command.wish();
-        if (wish != null && (reply[from] == '_' || reply[from + 1] == '-')) {
-            byte[] nothing = Arrays.copyOfRange(reply, from, from + length);
-            new AwaitedKeys(router, whole, wish, nothing,
-                    () -> new BorrowedKeys(router, borrower, whole, command).start()).start();
-        } else if (ReplyBytes.isLost(reply, from)) {
+        byte[] own = ReplyBytes.at(reply, from);
+        giveBack(Arrays.copyOfRange(reply, from + own.length, reply.length));
+        if (ReplyBytes.isLost(reply, from)) {
             end(home, () -> whole.outcomeUnknown("its reply is too long to be kept"));
+        } else if (SortPatterns.isSort(command.entry()) && own[0] == '-' && own[1] == 'T') {
+            again(ReplyBytes.errorLine(own)); // TRYAGAIN: there are other elements by now.
         } else {
-            end(home, () -> whole.reply(reply, from, length));
+            byte[] all = databases == null ? own : databases.merge(own);
+            end(home, () -> answer.accept(all));
         }
     }
 
-    /** Nothing must be done with the client's request after its answer: it is used for another one. */
-    private void end(int ranIn, Runnable answer) {
-        command.ended(ranIn);
-        answer.run();
+    /**
+     * Nothing must be done with the client's request after its answer: it is used for another one.
+     *
+     * @param ranIn the group that has taken the watchers from its marks itself
+     */
+    private void end(int ranIn, Runnable last) {
+        for (int i = 0; command.isTransaction() && i < slots.count(); i++) {
+            List<byte[]> marks = command.marks(slots, slots.group(i));
+            if (marks.size() > 1 && slots.group(i) != ranIn) {
+                List<byte[]> words = words("BALSA", "UNWATCH");
+                words.addAll(marks.subList(1, marks.size()));
+                GroupStep.ask(router, client, slots.group(i), words, _ -> {});
+            }
+        }
+        if (large) {
+            borrower.endTurn(client.loop());
+        }
+        last.run();
     }
 
     /** @param changed what has become of keys, as SETTLE replies it; empty: nothing has run */
@@ -260,6 +326,9 @@ final class BorrowedKeys {
         long of = id;
         int at = home;
         int[] left = {asked.size()};
+        if (asked.isEmpty() && changed.length > 0) {
+            borrower.done(client, at, of);
+        }
         for (int lender : List.copyOf(asked)) {
             List<byte[]> words = words("BALSA", "RETURN", of);
             for (int i = 0; i < changes.size(); i += CHANGE_WORDS) {
@@ -267,20 +336,11 @@ final class BorrowedKeys {
                     words.addAll(changes.subList(i + 1, i + CHANGE_WORDS));
                 }
             }
-            send(lender, words, new Answer() {
-                @Override
-                public void replied(byte[] reply) {
-                    if (reply[0] == ':' && --left[0] == 0 && changed.length > 0) {
-                        borrower.done(client, at, of);
-                    }
+            // If it fails, the groups find out by themselves.
+            GroupStep.ask(router, client, lender, words, reply -> {
+                if (reply[0] == ':' && --left[0] == 0 && changed.length > 0) {
+                    borrower.done(client, at, of);
                 }
-
-                // The groups find out by themselves.
-                @Override
-                public void refused(Refusal why) {}
-
-                @Override
-                public void unknown() {}
             });
         }
         asked.clear();

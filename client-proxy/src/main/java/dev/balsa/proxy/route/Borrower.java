@@ -1,8 +1,9 @@
 package dev.balsa.proxy.route;
 
-import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.route.GroupStep.Client;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,12 +19,16 @@ import java.util.function.Consumer;
 final class Borrower {
     /** A group's time that was heard longer ago is asked for anew; commands that began half an hour ago are refused. */
     private static final long TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int DONE_MILLIS = 50;
     private static final int DONE_MAX = 64;
 
     private final Router router;
     private final Map<Integer, Heard> times = new HashMap<>();
     private final Map<Integer, List<Long>> done = new HashMap<>();
+    /** Commands with large values; the first has its turn. */
+    private final ArrayDeque<Runnable> large = new ArrayDeque<>();
+    private long refusedNanos = System.nanoTime() - REFUSED_NANOS;
     /** No two loops of any process have the same numbers. */
     private long lastId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
 
@@ -47,6 +52,36 @@ final class Borrower {
         tell(client, group, List.of(), then, failed);
     }
 
+    /** The group's time may have jumped. */
+    void forgetTime(int group) {
+        times.remove(group);
+    }
+
+    /** A group cannot lend: it follows another server, or has a member of an older version. */
+    void refused() {
+        refusedNanos = System.nanoTime();
+    }
+
+    /** Whether that was said a short while ago. */
+    boolean isRefused() {
+        return System.nanoTime() - refusedNanos < REFUSED_NANOS;
+    }
+
+    /** Commands with large values run one after the other, so that memory stays bounded. */
+    void awaitTurn(Runnable command) {
+        large.add(command);
+        if (large.size() == 1) {
+            command.run();
+        }
+    }
+
+    void endTurn(EventLoop loop) {
+        large.removeFirst();
+        if (!large.isEmpty()) {
+            loop.execute(large.getFirst());
+        }
+    }
+
     /** Every lender of a command has its keys back. */
     void done(Client client, int home, long id) {
         List<Long> ids = done.computeIfAbsent(home, _ -> new ArrayList<>());
@@ -66,34 +101,17 @@ final class Borrower {
     }
 
     private void tell(Client client, int group, List<Long> ids, Consumer<Long> then, Consumer<String> failed) {
-        String[] words = new String[2 + ids.size()];
-        words[0] = "BALSA";
-        words[1] = "SETTLED";
-        for (int i = 0; i < ids.size(); i++) {
-            words[2 + i] = ids.get(i).toString();
-        }
+        List<byte[]> words = RequestBytes.words("BALSA", "SETTLED");
+        words.addAll(RequestBytes.words(ids.toArray()));
         long asked = System.nanoTime();
-        GroupStep.send(router, client, group, Args.of(words), new GroupStep.Answer() {
-            @Override
-            public void replied(byte[] reply) {
-                if (reply[0] != ':') {
-                    failed.accept(ReplyBytes.errorLine(reply));
-                    return;
-                }
-                long millis = ReplyBytes.number(reply, 0);
-                times.put(group, new Heard(millis, asked));
-                then.accept(millis);
+        GroupStep.ask(router, client, group, words, reply -> {
+            if (reply[0] != ':') {
+                failed.accept(ReplyBytes.errorLine(reply));
+                return;
             }
-
-            @Override
-            public void refused(Refusal why) {
-                failed.accept(Retry.errorLine(why));
-            }
-
-            @Override
-            public void unknown() {
-                failed.accept(BorrowedKeys.AGAIN);
-            }
+            long millis = ReplyBytes.number(reply, 0);
+            times.put(group, new Heard(millis, asked));
+            then.accept(millis);
         });
     }
 }

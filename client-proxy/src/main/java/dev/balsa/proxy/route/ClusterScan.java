@@ -56,7 +56,7 @@ final class ClusterScan {
         ask(group, end, first && slot == from ? args : from(slot == from ? cursor : (long) slot << SLOT_SHIFT));
     }
 
-    private static int slotOf(long cursor) {
+    static int slotOf(long cursor) {
         return (int) (cursor >>> SLOT_SHIFT) & SLOT_MASK;
     }
 

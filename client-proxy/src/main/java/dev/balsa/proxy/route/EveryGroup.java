@@ -175,16 +175,12 @@ final class EveryGroup {
             @Override
             void complete(byte[][] replies) {
                 byte[] best = replies[favourite];
-                for (int i = 0; i < replies.length && isNil(best); i++) {
+                for (int i = 0; i < replies.length && ReplyBytes.isNil(best, 0); i++) {
                     best = replies[i];
                 }
                 whole.reply(best, 0, best.length);
             }
         }.submit(whole.entry(), groups, repeated(args, groups.length));
-    }
-
-    private static boolean isNil(byte[] reply) {
-        return reply[0] == '_' || reply[1] == '-';
     }
 
     private static int pick(long[] weights) {

@@ -4,10 +4,14 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import io.netty.channel.EventLoop;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A command of a front's own to one group: tried again while it is refused, and answered once. Owned by a loop. */
 final class GroupStep implements ReplySink {
@@ -32,7 +36,39 @@ final class GroupStep implements ReplySink {
     }
 
     /** For whom a command runs. */
-    record Client(EventLoop loop, int database, int protocol, long id, long origin) {}
+    record Client(EventLoop loop, int database, int protocol, long id, long origin) {
+        static Client of(Pending whole) {
+            return new Client(whole.loop(), whole.database(), whole.protocol(), whole.clientId(), whole.origin());
+        }
+
+        Client in(int other) {
+            return new Client(loop, other, protocol, id, origin);
+        }
+    }
+
+    /** Sends what does no harm if it happens twice or not at all; every failure comes as an error reply. */
+    static void ask(Router router, Client client, int group, List<byte[]> words, Consumer<byte[]> then) {
+        send(router, client, group, RequestBytes.request(words), new Answer() {
+            @Override
+            public void replied(byte[] reply) {
+                then.accept(reply);
+            }
+
+            @Override
+            public void refused(Refusal why) {
+                fail(why instanceof Refusal.Moving ? BorrowedKeys.AGAIN : Retry.errorLine(why));
+            }
+
+            @Override
+            public void unknown() {
+                fail(BorrowedKeys.AGAIN);
+            }
+
+            private void fail(String line) {
+                then.accept(("-" + line + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+            }
+        });
+    }
 
     /** Sends it. */
     static void send(Router router, Client client, int group, Args args, Answer answer) {

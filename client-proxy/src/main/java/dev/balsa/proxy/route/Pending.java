@@ -395,6 +395,11 @@ public final class Pending implements Request {
     }
 
     @Override
+    public void hadLeader() {
+        deadlineNanos = 0;
+    }
+
+    @Override
     public void waits() {
         waits = true;
     }

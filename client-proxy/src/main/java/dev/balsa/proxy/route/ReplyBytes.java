@@ -1,5 +1,6 @@
 package dev.balsa.proxy.route;
 
+import dev.balsa.proto.resp.RespReplyDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,16 @@ final class ReplyBytes {
         return length < 0 ? end : Math.toIntExact(end + length + 2);
     }
 
+    /** Whether the reply at {@code from} is nil, in either protocol. */
+    static boolean isNil(byte[] reply, int from) {
+        return reply[from] == '_' || (reply[from] == '*' || reply[from] == '$') && reply[from + 1] == '-';
+    }
+
+    /** The reply that begins at {@code from}, of any kind. */
+    static byte[] at(byte[] replies, int from) {
+        return Arrays.copyOfRange(replies, from, from + new RespReplyDecoder().decode(replies, from, replies.length));
+    }
+
     /** The line of an error, without its minus. */
     static String errorLine(byte[] reply) {
         return new String(reply, 1, lineEnd(reply, 0) - 3, StandardCharsets.ISO_8859_1);
@@ -49,7 +60,12 @@ final class ReplyBytes {
 
     /** Whether the reply at {@code from} says that the real one was too long to be kept. */
     static boolean isLost(byte[] reply, int from) {
-        return reply[from] == '-' && new String(reply, from, 6, StandardCharsets.ISO_8859_1).equals("-LOST ");
+        return reply[from] == '-' && errorLine(at(reply, from)).startsWith("LOST the reply");
+    }
+
+    /** The bulk string at {@code from}. */
+    static byte[] bulk(byte[] reply, int from) {
+        return Arrays.copyOfRange(reply, lineEnd(reply, from), elementEnd(reply, from) - 2);
     }
 
     /** The elements of an array of bulk strings. */
@@ -57,9 +73,8 @@ final class ReplyBytes {
         List<byte[]> bulks = new ArrayList<>();
         int at = lineEnd(reply, from);
         for (long left = number(reply, from); left > 0; left--) {
-            int end = elementEnd(reply, at);
-            bulks.add(Arrays.copyOfRange(reply, lineEnd(reply, at), end - 2));
-            at = end;
+            bulks.add(bulk(reply, at));
+            at = elementEnd(reply, at);
         }
         return bulks;
     }

@@ -27,6 +27,16 @@ public final class Retry {
             return false;
         }
 
+        /** Whether even those are atomic over several groups that could be split. */
+        default boolean splitsNothing() {
+            return false;
+        }
+
+        /** How many databases there are. */
+        default int databases() {
+            return 16;
+        }
+
         /** The most bytes of values that a group may lend to a command. */
         default int loanMaxBytes() {
             return 64 << 20;

@@ -1,24 +1,24 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
-import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
-import java.util.ArrayList;
+import dev.balsa.proxy.backend.StreamRead;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +65,15 @@ public final class Router {
 
     Retry.Limits limits() {
         return limits;
+    }
+
+    Borrower borrower() {
+        return borrower;
+    }
+
+    /** Until when what begins now is tried again. */
+    long deadlineNanos() {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.routeTimeoutMillis());
     }
 
     CommandIndex commands() {
@@ -186,8 +195,28 @@ public final class Router {
     }
 
     /** Whether a command that no single group serves is to be {@link #split}. */
-    public boolean isSplit(CommandEntry entry, int target) {
-        return target == SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && mode == Mode.PLAIN;
+    public boolean isSplit(CommandEntry entry, int target, Args args) {
+        return target == SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && mode == Mode.PLAIN
+                && !staysWhole(entry, args);
+    }
+
+    /** Whether a command that each group could do its part of is atomic instead. */
+    private boolean staysWhole(CommandEntry entry, Args args) {
+        boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : limits.splitsNothing()
+                && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
+        return wanted && spansGroups() && !borrower.isRefused() && LongCommands.bytes(args) <= limits.loanMaxBytes();
+    }
+
+    /**
+     * Whether it is an XREAD that waits in another process for what is new: then it is {@link #submitWide}, to learn
+     * ids with which it can go on at the next leader.
+     */
+    public boolean needsIds(CommandEntry entry, Args args, int group) {
+        if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups() || view.leadsHere(group)) {
+            return false;
+        }
+        StreamRead read = StreamRead.of(args);
+        return read.hasRelativeId(args) && !read.hasFeed(args);
     }
 
     /** The error line for a request that cannot be split, without its minus, else empty. */
@@ -206,16 +235,14 @@ public final class Router {
             fail(pending, NOT_SERVED);
             return;
         }
+        boolean spans = target == SEVERAL || pending.entry().kind() == CommandEntry.Kind.ONLY_GROUP;
+        if (spans && spansGroups() || staysWhole(pending.entry(), args)) {
+            span(pending, RequestBytes.copy(args));
+            return;
+        }
         switch (pending.entry().kind()) {
             // A cluster-aware client splits itself: it knows where the parts belong.
-            case SPLIT -> fail(pending, CROSSSLOT);
-            case KEYED -> {
-                if (spansGroups() && crossSlot(pending.entry(), args).equals(CROSSSLOT)) {
-                    borrow(pending, args, args);
-                } else {
-                    fail(pending, crossSlot(pending.entry(), args));
-                }
-            }
+            case SPLIT, KEYED -> fail(pending, crossSlot(pending.entry(), args));
             case ANY_GROUP -> submit(pending.target(anyGroup(view.slots()), SlotMap.NONE), args);
             case ALL_GROUPS -> new EveryGroup(this, pending).start(groupsInView(), args);
             case ONLY_GROUP -> fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
@@ -232,57 +259,31 @@ public final class Router {
         return mode == Mode.PLAIN && limits.spansGroups();
     }
 
-    /**
-     * Runs a command whose keys belong to several groups.
-     *
-     * @param asked what names the keys; {@code sent}: what is to run
-     */
-    public void borrow(Pending pending, Args asked, Args sent) {
-        List<byte[]> names = new ArrayList<>();
-        new KeyNames().addTo(names, pending.entry(), asked);
-        List<byte[]> words = RequestBytes.words(sent);
-        // A script finds out by itself what it may do without memory, but not here.
-        boolean needsMemory = pending.spec().has(CommandFlag.DENYOOM) || pending.entry().runsScript();
-        AwaitedKeys.Wish wish = AwaitedKeys.Wish.of(pending.spec(), asked, names);
-        if (wish == null && pending.spec().mayWait(asked)) {
-            fail(pending, CROSSSLOT);
-            return;
+    private void span(Pending pending, Args args) {
+        if (pending.entry().name().startsWith("xread")) {
+            new WideStreamRead(this, pending, args).start();
+        } else if (pending.spec().mayWait(args)) {
+            new WidePop(this, pending, args).start();
+        } else {
+            WideCommand command = new WideCommand(commands(), pending.database(), args);
+            new BorrowedKeys(this, pending, command, reply -> pending.reply(reply, 0, reply.length)).start();
         }
-        borrow(pending, new WideCommand() {
-            @Override
-            public List<byte[]> keys() {
-                return names;
-            }
-
-            @Override
-            public List<byte[]> words(int home) {
-                return words;
-            }
-
-            @Override
-            public boolean needsMemory() {
-                return needsMemory;
-            }
-
-            @Override
-            public AwaitedKeys.@Nullable Wish wish() {
-                return wish;
-            }
-        });
     }
 
-    /** The group that runs a command with these keys: the last of theirs. */
-    public int home(List<byte[]> names) {
-        SlotMap slots = view.slots();
-        return names.stream().mapToInt(key -> slots.groupOf(Slots.slot(key, 0, key.length))).max()
-                .orElse(slots.group(0));
+    /** A group cannot lend: what can be split is routed anew, and the rest refused. */
+    void withoutLoans(Pending pending, WideCommand command) {
+        borrower.refused();
+        CommandEntry.Kind kind = command.entry().kind();
+        if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
+            pending.notExecuted(new Refusal.Moving(0), command.args());
+        } else {
+            fail(pending, crossSlot(command.entry(), command.args()));
+        }
     }
 
-    /** As {@link #home(List)}, for the keys of a request. */
-    public int home(CommandEntry entry, Args args) {
-        List<byte[]> names = new ArrayList<>();
-        new KeyNames().addTo(names, entry, args);
-        return home(names);
+    /** The group that runs a command, or a transaction as a group gets it, with keys of several groups. */
+    public int home(Args args) {
+        return new WideCommand(commands(), 0, args).home(view.slots());
     }
 
     /** A request that has keys only, cut into one for each group. */
@@ -301,11 +302,6 @@ public final class Router {
         }
         parts.replaceAll((_, part) -> RequestBytes.copy(part));
         return parts;
-    }
-
-    /** Runs a command whose keys belong to several groups. */
-    public void borrow(Pending pending, WideCommand command) {
-        new BorrowedKeys(this, borrower, pending, command).start();
     }
 
     /** Answers that nothing has run, because a watched key has changed. */
@@ -374,7 +370,13 @@ public final class Router {
     public int groupAnew(Pending pending, Args args, Refusal.Moving why) {
         CommandEntry entry = args.count() > 1 && args.is(0, "BALSA") ? commands().find(args) : pending.entry();
         int group = entry == null ? KEYLESS : groupOf(entry, args);
-        if (group == KEYLESS && (entry == null || entry.kind() != CommandEntry.Kind.ALL_GROUPS)) {
+        if (entry != null && WideCommand.isTransaction(entry) && spansGroups()) {
+            WideCommand all = new WideCommand(commands(), pending.database(), args);
+            int home = all.home(slots());
+            boolean one = !all.needsAllGroups() && all.steps().stream().noneMatch(SortPatterns::hasAny)
+                    && all.keys().stream().allMatch(key -> slots().groupOf(key) == home);
+            group = one ? home : SEVERAL;
+        } else if (group == KEYLESS && (entry == null || entry.kind() == CommandEntry.Kind.ADMIN)) {
             // A transaction, say, whose keys are not seen here.
             group = view.slots().groupOf(why.slot());
             slot = why.slot();

@@ -4,6 +4,10 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.SlotMap;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +23,42 @@ final class SortPatterns {
 
     /** The error line of Redis for patterns that may lead out of a group, else null. */
     static @Nullable String refusal(SlotMap slots, Args args, int group) {
+        for (int at : places(args)) {
+            if (leaves(slots, args.array(), args.offset(at), args.length(at), group)) {
+                return "ERR " + (args.is(at - 1, "BY") ? "BY" : "GET") + " option of SORT denied in cluster mode when"
+                        + " keys formed by the pattern may be in different slots.";
+            }
+        }
+        return null;
+    }
+
+    /** Whether it is a SORT whose elements lead to keys. */
+    static boolean hasAny(WideCommand.Step step) {
+        return isSort(step.entry()) && !places(step.args()).isEmpty();
+    }
+
+    /** The keys that an element leads to; what follows an arrow names a field. */
+    static List<byte[]> keys(Args args, byte[] element) {
+        List<byte[]> keys = new ArrayList<>();
+        for (int at : places(args)) {
+            String pattern = new String(args.copy(at), StandardCharsets.ISO_8859_1);
+            int star = pattern.indexOf('*');
+            int arrow = pattern.indexOf("->", star);
+            int end = arrow < 0 || arrow + 2 == pattern.length() ? pattern.length() : arrow;
+            keys.add(ByteBuffer.allocate(end - 1 + element.length).put(args.array(), args.offset(at), star)
+                    .put(element).put(args.array(), args.offset(at) + star + 1, end - star - 1).array());
+        }
+        return keys;
+    }
+
+    /** Where the patterns stand that have a star. */
+    private static List<Integer> places(Args args) {
+        List<Integer> places = new ArrayList<>();
         for (int i = 2; i + 1 < args.count(); i++) {
-            boolean by = args.is(i, "BY");
-            if (by || args.is(i, "GET")) {
+            if (args.is(i, "BY") || args.is(i, "GET")) {
                 i++;
-                if (leaves(slots, args.array(), args.offset(i), args.length(i), group)) {
-                    return "ERR " + (by ? "BY" : "GET") + " option of SORT denied in cluster mode when keys formed by"
-                            + " the pattern may be in different slots.";
+                if (indexOf(args.array(), '*', args.offset(i), args.offset(i) + args.length(i)) >= 0) {
+                    places.add(i);
                 }
             } else if (args.is(i, "LIMIT")) {
                 i += 2;
@@ -33,14 +66,11 @@ final class SortPatterns {
                 i++;
             }
         }
-        return null;
+        return places;
     }
 
     private static boolean leaves(SlotMap slots, byte[] pattern, int offset, int length, int group) {
         int star = indexOf(pattern, '*', offset, offset + length);
-        if (star < 0) {
-            return false; // one key for all elements, which is none
-        }
         int open = indexOf(pattern, '{', offset, star);
         int close = open < 0 ? -1 : indexOf(pattern, '}', open, star);
         boolean tagged = close > open + 1;

@@ -28,9 +28,12 @@ import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /*
  * Commands are queued here, and EXEC sends them to their group as one command, BALSA EXEC, which is one entry of the
@@ -68,6 +71,7 @@ public final class Transactions implements ReplySink {
     private final List<Queued> queue = new ArrayList<>();
     /** Scripts that the group is taken to have. */
     private final List<Long> scripts = new ArrayList<>();
+    private final Set<Queued> lookedFor = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final WatchedKeys watched = new WatchedKeys();
     private boolean aborted;
     /** Whether its keys belong to several groups. */
@@ -234,11 +238,11 @@ public final class Transactions implements ReplySink {
     private String target(CommandEntry entry, Args args) {
         boolean runs = entry.spec().isWrite() || entry.spec().isReadOnly();
         int found = runs ? router.groupInTransaction(entry, args) : Router.KEYLESS;
-        if (found == Router.KEYLESS) {
+        if (found == Router.KEYLESS && !(runs && router.spansGroups() && entry.kind() != CommandEntry.Kind.ADMIN)) {
             return "ERR " + entry.name().toUpperCase(Locale.ROOT).replace('|', ' ')
                     + " is not supported inside a transaction";
         }
-        if (found == Router.SEVERAL || others(found)) {
+        if (found == Router.SEVERAL || found == Router.KEYLESS || others(found)) {
             wide = true;
             return router.spansGroups() ? "" : Router.CROSSSLOT;
         }
@@ -251,7 +255,7 @@ public final class Transactions implements ReplySink {
     }
 
     private boolean others(int found) {
-        return group != SlotMap.NONE && group != found || watched.groups().stream().anyMatch(other -> other != found);
+        return group != SlotMap.NONE && group != found || watched.anyOutside(found);
     }
 
     // -- EXEC ---------------------------------------------------------------------------------------------------
@@ -270,7 +274,7 @@ public final class Transactions implements ReplySink {
             return false;
         }
         denyAgain();
-        if (wide || watched.groups().size() > 1) {
+        if (wide || watched.anyOutside(watched.group())) {
             return execWide();
         }
         int to = group == SlotMap.NONE ? watched.group() : group;
@@ -315,18 +319,16 @@ public final class Transactions implements ReplySink {
         if (inner == null || client.outbox().unanswered() > 0 || requests.pauses(inner)) {
             return false;
         }
-        List<byte[]> keys = new ArrayList<>();
-        KeyNames names = new KeyNames();
-        queue.stream().filter(one -> !one.own()).forEach(one -> names.addTo(keys, one.entry(), one.args()));
-        RequestBuilder words = new RequestBuilder();
-        boolean needsMemory = Queued.append(queue, session.account().user(), words);
-        WideTransaction whole = new WideTransaction(keys, words.request(), needsMemory, watched, this::tell);
-        int home = router.home(whole.keys());
+        Args whole = toOne();
+        int home = router.home(whole);
         for (Queued one : queue) {
-            if (one.entry().runsScript() && !calls.mayGo(one.entry(), one.args(), home)) {
-                return false;
+            if (one.entry().runsScript() && !lookedFor.contains(one)) {
+                if (!calls.mayGo(one.entry(), one.args(), home)) {
+                    return false;
+                }
+                lookedFor.add(one);
+                scripts.add(calls.takeSent());
             }
-            scripts.add(calls.takeSent());
         }
         boolean woven = queue.stream().anyMatch(Queued::own);
         awaited = woven ? Awaited.REPLIES : Awaited.NOTHING;
@@ -337,7 +339,7 @@ public final class Transactions implements ReplySink {
         if (!woven) {
             forget();
         }
-        router.borrow(pending, whole);
+        router.submitWide(pending, Router.SEVERAL, whole);
         return true;
     }
 
@@ -370,7 +372,7 @@ public final class Transactions implements ReplySink {
         RequestBuilder words = new RequestBuilder();
         boolean reads = watched.isEmpty()
                 && queue.stream().allMatch(one -> one.own() || one.entry().spec().isReadOnly());
-        watched.appendTo(words, watched.group());
+        watched.appendTo(words);
         boolean denied = Queued.append(queue, session.account().user(), words);
         return words.request("BALSA", reads ? "EXECREAD" : denied ? "EXEC" : "EXECFREE");
     }
@@ -569,6 +571,7 @@ public final class Transactions implements ReplySink {
     private void forget() {
         queue.clear();
         scripts.clear();
+        lookedFor.clear();
         queuedBytes = 0;
         aborted = false;
         wide = false;

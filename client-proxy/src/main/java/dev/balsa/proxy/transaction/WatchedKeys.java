@@ -56,9 +56,14 @@ final class WatchedKeys {
         return marks.stream().map(mark -> mark.group).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Their names. */
-    List<byte[]> names() {
-        return marks.stream().map(mark -> mark.key).toList();
+    /** Whether another group than this has one of them. */
+    boolean anyOutside(int group) {
+        for (Mark mark : marks) {
+            if (mark.group != group) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isEmpty() {
@@ -118,26 +123,22 @@ final class WatchedKeys {
         asked = List.of();
     }
 
-    /** Appends the number of those of a group, and each with its mark. */
-    void appendTo(RequestBuilder words, int group) {
-        words.add(Long.toString(marks.stream().filter(mark -> mark.group == group).count()));
-        appendMarks(words, group);
+    /** Appends their number, and each with its mark. */
+    void appendTo(RequestBuilder words) {
+        words.add(Integer.toString(marks.size()));
+        marks.forEach(mark -> append(mark, words));
     }
 
-    private void appendMarks(RequestBuilder words, int group) {
-        for (Mark mark : marks) {
-            if (mark.group == group) {
-                words.add(Integer.toString(mark.database));
-                words.add(mark.key);
-                words.add(Long.toString(mark.id));
-            }
-        }
+    private static void append(Mark mark, RequestBuilder words) {
+        words.add(Integer.toString(mark.database));
+        words.add(mark.key);
+        words.add(Long.toString(mark.id));
     }
 
     /** What has a group take its marks away. */
     Args release(int group) {
         RequestBuilder words = new RequestBuilder();
-        appendMarks(words, group);
+        marks.stream().filter(mark -> mark.group == group).forEach(mark -> append(mark, words));
         return words.request("BALSA", "UNWATCH");
     }
 

@@ -18,6 +18,8 @@ final class InFlight {
     long end;
     /** Whether a part of the reply was given to the request. */
     boolean begun;
+    /** Whether it is a read that waits, and may as well do so at the next leader. */
+    boolean waitsAnywhere;
 
     Request request() {
         Request r = request;

@@ -18,6 +18,8 @@ record LinkKey(String address, int database, int protocol, Lane lane, int group)
         READS,
         /** One command that may wait for long; the link is its own meanwhile. */
         BLOCKING,
+        /** Steps that end a loan: they never stand behind a command that waits for it. */
+        LOANS,
         /** Administration on behalf of clients; may take long. */
         ADMIN,
         /** Questions to groups what became of writes; they wait for the log. */

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
@@ -64,14 +65,29 @@ final class LoopLinks {
             blocking.submit(address, request, args, group, keyless);
             return;
         }
-        link(address, request.database(), request.protocol(), ordered ? Lane.WRITES : Lane.READS, numbered)
-                .submit(request, args, group, keyless);
+        Lane lane = keyless && endsLoan(request) ? Lane.LOANS : ordered ? Lane.WRITES : Lane.READS;
+        link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
     }
 
     /** The group of a link that numbers writes, for a request that needs one. */
     int numbered(Request request, int group) {
-        return upstreams.resumeMillis() > 0 && group >= 0 && (!request.spec().isReadOnly() || request.followsWrite())
-                ? group : LinkKey.NO_GROUP;
+        if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()) {
+            return LinkKey.NO_GROUP;
+        }
+        if (!request.spec().has(CommandFlag.NO_MULTI)) {
+            return upstreams.resumeMillis() > 0 ? group : LinkKey.NO_GROUP;
+        }
+        // On a link for all groups, the reply of a step could stand behind a command that waits for this very loan.
+        String name = request.spec().name();
+        boolean borrows = name.equals("balsa|lend") || name.startsWith("balsa|settle");
+        return !endsLoan(request) && (borrows || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
+    }
+
+    private static boolean endsLoan(Request request) {
+        return switch (request.spec().name()) {
+            case "balsa|peek", "balsa|return", "balsa|outcome", "balsa|settled" -> true;
+            default -> false;
+        };
     }
 
     /** Whether writes of the group are under way elsewhere, or nobody knows yet what became of them. */

@@ -7,6 +7,7 @@ import dev.balsa.proxy.backend.FrontWords;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.buffer.ByteBuf;
@@ -133,6 +134,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         entry.request = request;
         entry.group = group;
         entry.begun = false;
+        entry.waitsAnywhere = key.lane() == Lane.BLOCKING && request.spec().name().equals("xread")
+                && !StreamRead.of(args).hasRelativeId(args);
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
         inFlight.addLast(entry);
@@ -389,15 +392,16 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             lost(attempt, "it leads no longer");
             return;
         }
-        numbers.answered();
-        onEmpty.accept(this, request);
+        numbers.answered(length);
+        release(request, whole);
         if (error.equals(FrontWords.UNKNOWN)) {
             requests.remove(entry);
             recycle(entry);
             request.outcomeUnknown(key.address() + " leads no longer");
             return;
         }
-        Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
+        boolean deposed = entry.waitsAnywhere && error.startsWith("UNBLOCKED force");
+        Refusal refusal = error.isEmpty() ? null : refusal(entry.group, deposed ? "CLUSTERDOWN" : error);
         if (refusal == null) {
             requests.remove(entry);
             recycle(entry);
@@ -413,6 +417,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         } else if (astray && inFlight.isEmpty()) {
             lost(attempt, "another node is there");
         }
+    }
+
+    private void release(Request request, boolean sent) {
+        if (sent && key.lane() == Lane.BLOCKING && System.nanoTime() - lastUsedNanos > TimeUnit.SECONDS.toNanos(1)) {
+            request.hadLeader();
+        }
+        onEmpty.accept(this, request);
     }
 
     private static String errorLine(byte[] bytes, int from, int length) {
@@ -505,10 +516,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             InFlight entry = inFlight.removeFirst();
             Request request = entry.request();
             int group = entry.group;
-            // A read that waited is not asked again: what it waited for may have been in between.
-            boolean lostForGood = !request.spec().isReadOnly() || key.lane() == Lane.BLOCKING || entry.begun;
+            // A read that waited for what is new is not asked again: that may have come in between.
+            boolean lostForGood = !request.spec().isReadOnly() || entry.begun
+                    || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
             boolean unknown = entry.end <= sent && lostForGood;
-            onEmpty.accept(this, request);
+            release(request, entry.end <= sent);
             if (resumption.takes(request, unknown && group >= 0)) {
                 resumption.add(request, requests.giveBack(entry));
                 recycle(entry);

@@ -56,6 +56,16 @@ final class Resumptions {
         upstreams.held(group, more);
     }
 
+    /** Tells a group that it need not keep a link's replies up to a number; if that fails, it keeps them longer. */
+    void heard(String leader, int group, long sender, long number) {
+        var _ = links.ask(leader, words(group, "HEARD", sender, number), 2, Lane.RESUMING);
+    }
+
+    private static Args words(int group, String verb, long sender, long number) {
+        return Args.of("BALSA", "GROUP", Integer.toString(group), "BALSA", "SENDER", verb, Long.toString(sender),
+                Long.toString(number));
+    }
+
     /** Nobody is asked any more. */
     void close() {
         closed = true;
@@ -125,8 +135,7 @@ final class Resumptions {
         }
 
         private void ask(String leader) {
-            Args question = Args.of("BALSA", "GROUP", Integer.toString(group), "BALSA", "SENDER", "RESUME",
-                    Long.toString(sender), Long.toString(writes.getFirst().number));
+            Args question = words(group, "RESUME", sender, writes.getFirst().number);
             var _ = links.ask(leader, question, 2, Lane.RESUMING).whenComplete((bytes, failure) -> {
                 if (done) {
                     return;
@@ -157,6 +166,7 @@ final class Resumptions {
             if (known != null && known.replies.get(write.number) instanceof RespReply.Bulk(byte[] reply)) {
                 request.reply(reply, 0, reply.length);
             } else if (known != null && write.number > known.forgotten && !known.replies.containsKey(write.number)) {
+                request.hadLeader();
                 request.notExecuted(new Refusal.NotLeader(""), write.args);
             } else {
                 request.outcomeUnknown(reason + ", and what it was answered is not known");

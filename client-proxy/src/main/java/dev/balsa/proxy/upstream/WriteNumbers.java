@@ -11,16 +11,25 @@ import java.util.concurrent.TimeUnit;
 final class WriteNumbers {
     private static final long ASKED_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The group is told what has been heard when it keeps so much of it. */
+    private static final int HEARD_BYTES = 64 << 10;
+    private static final int EACH_BYTES = 16;
+
+    private final String address;
+    private final boolean single;
     private final int group;
     private final int protocol;
     private final Resumptions resumptions;
     private long sender;
     private boolean agreed;
     private long answered;
+    private long heardBytes;
     private boolean refused;
     private long refusedNanos;
 
     WriteNumbers(LinkKey key, Resumptions resumptions) {
+        this.address = key.address();
+        this.single = key.lane() == LinkKey.Lane.BLOCKING;
         this.group = key.group();
         this.protocol = key.protocol();
         this.resumptions = resumptions;
@@ -34,7 +43,7 @@ final class WriteNumbers {
     /** What a new connection asks. */
     String[] question() {
         sender = ThreadLocalRandom.current().nextLong() >>> 1 | 1;
-        return new String[] {"BALSA", "GROUP", Integer.toString(group), "BALSA", "SENDER", "OPEN",
+        return new String[] {"BALSA", "GROUP", Integer.toString(group), "BALSA", "SENDER", single ? "OPENONE" : "OPEN",
             Long.toString(sender), Integer.toString(protocol)};
     }
 
@@ -58,8 +67,14 @@ final class WriteNumbers {
         return agreed;
     }
 
-    void answered() {
+    /** A reply of so many bytes has come. */
+    void answered(int bytes) {
         answered++;
+        heardBytes += bytes + EACH_BYTES;
+        if (agreed && !single && heardBytes > HEARD_BYTES) {
+            heardBytes = 0;
+            resumptions.heard(address, group, sender, answered);
+        }
     }
 
     /** The connection is lost; gives what goes on with its writes. */

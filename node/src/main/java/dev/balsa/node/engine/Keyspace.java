@@ -123,9 +123,10 @@ public final class Keyspace implements AutoCloseable {
         databases[b] = first;
         databases[a].index(a);
         databases[b].index(b);
-        for (Waiters those : new Waiters[] {waiters, readers}) {
-            those.changed(a);
-            those.changed(b);
+        for (int database : new int[] {a, b}) {
+            waiters.changed(database);
+            readers.changed(database);
+            loans.guests().changed(database);
         }
     }
 

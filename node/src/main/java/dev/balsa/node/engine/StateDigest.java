@@ -1,7 +1,9 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.shared.Senders;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeValue;
@@ -39,10 +41,10 @@ public record StateDigest(long high, long low, long keys) {
             sum.part(snapshot.slots());
         }
         if (snapshot.senders().length > 0) {
-            sum.part(snapshot.senders());
+            sum.part(Senders.withoutReplies(snapshot.senders()));
         }
         if (snapshot.loans().length > 0) {
-            sum.part(snapshot.loans());
+            sum.part(Loans.withoutReplies(snapshot.loans()));
         }
         sum.longCommand(snapshot.longCommand());
         sum.scripts(snapshot.scripts());

@@ -14,6 +14,7 @@ import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Set;
 
 /*
  * A redis-server that loads or follows removes nothing by itself: what log time let die must be deleted by a command,
@@ -35,6 +36,7 @@ public final class Effects implements Witness {
     private long timeMillis;
     private boolean runs;
     private boolean whole;
+    private boolean lent;
     private boolean torn;
 
     public Effects(EffectOutput out) {
@@ -70,7 +72,7 @@ public final class Effects implements Witness {
 
     @Override
     public void run(Command command, Call call) {
-        if (runs || !command.spec().isWrite()) {
+        if (runs || !command.spec().isWrite() || lent && !command.writesWithoutKeys()) {
             command.body().run(call);
             return;
         }
@@ -108,17 +110,29 @@ public final class Effects implements Witness {
 
     /** No other server has keys on loan: each group tells what is left under its own. */
     private void runLent(Command command, Call call) throws IOException {
-        runs = true;
+        Set<Guests.Place> changed = call.keyspace().loans().guests().changed();
+        changed.clear(); // A step that comes too late changes nothing.
+        lent = true;
+        out.beginWhole();
         try {
             command.body().run(call);
+            for (Guests.Place place : changed) {
+                writeLeft(place, call.keyspace());
+            }
         } finally {
-            runs = false;
+            lent = false;
+            out.endWhole();
         }
-        out.beginWhole();
-        for (Guests.Place place : call.keyspace().loans().guests().changed()) {
-            Effect.writeLeft(out, place.database(), place.key(), call.keyspace().database(place.database()));
+    }
+
+    private void writeLeft(Guests.Place place, Keyspace keyspace) throws IOException {
+        try {
+            Effect.writeLeft(out, place.database(), place.key(), keyspace.database(place.database()));
+        } catch (UncheckedIOException e) {
+            throw e;
+        } catch (RuntimeException bug) {
+            out.failed(bug);
         }
-        out.endWhole();
     }
 
     private void runOne(Command command, Call call) throws IOException {

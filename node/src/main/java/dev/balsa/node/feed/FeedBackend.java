@@ -6,6 +6,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.StreamRead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A group, and beside its keys the stream of its changes. Thread-safe. */
 final class FeedBackend implements Backend {
-    static final String NAME = "balsa:feed:";
+    static final String NAME = StreamRead.FEED;
     private static final String XREAD = "xread";
     private static final int LOOK_MILLIS = 10;
 

@@ -2,6 +2,7 @@ package dev.balsa.node.held;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.CommandSlots;
+import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
@@ -44,6 +45,7 @@ public final class HeldBack {
     private long bytes;
     private long changes;
     private boolean timed;
+    private boolean settlementsWait;
 
     /**
      * @param loans what the group has lent
@@ -64,6 +66,7 @@ public final class HeldBack {
         private int[] slots = new int[4];
         private int count;
         private boolean all;
+        private boolean settles;
 
         @Override
         public void slot(int slot) {
@@ -82,7 +85,7 @@ public final class HeldBack {
         }
 
         @Override
-        public void leaves(int slot) {
+        public void unlent(int slot) {
             slot(slot);
         }
     }
@@ -90,11 +93,12 @@ public final class HeldBack {
     /** Whether the request is none of the group's business yet: it comes again later. */
     public boolean takes(Request request, Args args) {
         boolean lends = request.spec().name().equals(LEND) && !(request instanceof Lending);
-        if (!lends && loans.get().isEmpty() && waiting.isEmpty() && underWay.isEmpty()) {
+        if (!lends && !settlementsWait && loans.get().isEmpty() && waiting.isEmpty() && underWay.isEmpty()) {
             return false;
         }
         Needs needs = new Needs();
         CommandSlots.find(Commands.TABLE, args, needs);
+        needs.settles = Settlement.isOne(request.spec().name());
         if (!(request instanceof Lending) && mustWait(needs)) {
             hold(request, args, needs);
             return true;
@@ -110,6 +114,9 @@ public final class HeldBack {
 
     private boolean mustWait(Needs needs) {
         Loans now = loans.get();
+        if (needs.settles && settlementsWait) {
+            return true;
+        }
         if (needs.all) {
             return !now.isEmpty() || !waiting.isEmpty() || !underWay.isEmpty();
         }
@@ -155,6 +162,12 @@ public final class HeldBack {
                 goOn();
             }, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Whether commands with keys of other groups wait: soon after, none is half done. */
+    public void settlementsWait(boolean wanted) {
+        settlementsWait = wanted;
+        goOn();
     }
 
     /** An entry was applied: slots may be back. */

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LoanSteward {
     private static final Logger LOG = LoggerFactory.getLogger(LoanSteward.class);
     /** A front that lives is done long before. */
-    private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETURN_MILLIS = 1_000;
     private static final int CHANGE_WORDS = 5;
     private static final int SELDOM = 16;
 
@@ -47,13 +47,18 @@ public final class LoanSteward {
     private record Place(int group, long id) {}
 
     /** What a group has lent, and what has run there. */
-    private record Seen(SortedMap<Long, Integer> homes, SortedMap<Long, Outcome> settled) {
+    private record Seen(SortedMap<Long, Loans.Terms> lent, SortedMap<Long, Outcome> settled, boolean allowed) {
         static Seen of(Loans loans) {
-            return new Seen(loans.homes(), new TreeMap<>(loans.settled()));
+            return new Seen(loans.borrowers(), new TreeMap<>(loans.settled()), loans.seen());
+        }
+
+        long patienceNanos(long id) {
+            Loans.Terms terms = lent.get(id);
+            return TimeUnit.MILLISECONDS.toNanos(terms == null ? RETURN_MILLIS : terms.patienceMillis());
         }
 
         Set<Long> ids() {
-            Set<Long> ids = new HashSet<>(homes.keySet());
+            Set<Long> ids = new HashSet<>(lent.keySet());
             ids.addAll(settled.keySet());
             return ids;
         }
@@ -68,14 +73,18 @@ public final class LoanSteward {
     /** Called some times a second. */
     public void look() {
         // Where there is one group, something may be left from when there were more.
-        if (groups.leaders().map().groups().size() < 2 && ++looks % SELDOM != 0) {
+        boolean several = groups.leaders().map().groups().size() > 1;
+        if (!several && ++looks % SELDOM != 0) {
             return;
         }
         for (HostedGroup group : hosted) {
             int id = group.spec().id();
             if (group.raft().leadership().isLeader() && busy.add(id)) {
                 var _ = group.between(now -> Seen.of(now.loans())).whenComplete((found, failure) -> {
-                    if (failure != null || found.ids().isEmpty() && !knows(id)) {
+                    if (failure == null && several && !found.allowed && !group.raft().leadsAlone()) {
+                        // While all members answer: the first such command may come when one is down.
+                        var _ = groups.ask(id, words("BALSA", "SETTLED")).whenComplete((_, _) -> busy.remove(id));
+                    } else if (failure != null || found.ids().isEmpty() && !knows(id)) {
                         busy.remove(id);
                     } else {
                         Thread.ofVirtual().name("balsa-loans-" + id).start(() -> end(id, found));
@@ -91,14 +100,15 @@ public final class LoanSteward {
         }
     }
 
-    /** Those that were there a second ago. */
-    private Set<Long> old(int group, Set<Long> there) {
+    /** Those whose front has had its time. */
+    private Set<Long> old(int group, Seen found) {
+        Set<Long> there = found.ids();
         long now = System.nanoTime();
         Set<Long> old = new HashSet<>();
         synchronized (seen) {
             seen.keySet().removeIf(place -> place.group == group && !there.contains(place.id));
             for (long id : there) {
-                if (now - seen.computeIfAbsent(new Place(group, id), _ -> now) > OLD_NANOS) {
+                if (now - seen.computeIfAbsent(new Place(group, id), _ -> now) > found.patienceNanos(id)) {
                     old.add(id);
                 }
             }
@@ -108,10 +118,10 @@ public final class LoanSteward {
 
     private void end(int group, Seen found) {
         try {
-            for (long id : old(group, found.ids())) {
-                Integer home = found.homes.get(id);
-                if (home != null) {
-                    takeBack(group, id, home);
+            for (long id : old(group, found)) {
+                Loans.Terms terms = found.lent.get(id);
+                if (terms != null) {
+                    takeBack(group, id, terms.home());
                 }
                 Outcome outcome = found.settled.get(id);
                 if (outcome != null) {
@@ -164,8 +174,10 @@ public final class LoanSteward {
                     words.addAll(words(change.database(), change.key(), change.deadlineMillis(), change.value()));
                 }
             }
-            Groups.get(groups.ask(lender, words));
+            if (groups.leaders().map().group(lender) != null || !hasEnded(lender)) {
+                Groups.get(groups.ask(lender, words));
+            }
         }
-        Groups.get(groups.ask(home, words("BALSA", "SETTLED", id)));
+        Groups.get(groups.ask(home, words("BALSA", "SETTLED", "UNHEARD", id)));
     }
 }

@@ -3,8 +3,8 @@ package dev.balsa.node.mirror;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * If no answer differs, every write that somebody was told of by the moment is before these indexes, and nothing that
  * came later is. Under load that needs writes to be held from the first question to the second.
+ *
+ * A command with keys of several groups may have run at its home while a lender still has the old values. Then writes
+ * go on for an instant, all but further such commands, and the leaders are asked anew.
  */
 
 /** Has the stream say where it is the state of all groups at one moment. Thread-safe by its lock. */
@@ -36,6 +39,7 @@ public final class Moments {
     private static final Logger LOG = LoggerFactory.getLogger(Moments.class);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int RETURN_ROUNDS_MAX = 10;
     private static final long HOLD_MILLIS = 200;
     private static final long TIMEOUT_MILLIS = 5_000;
 
@@ -109,10 +113,15 @@ public final class Moments {
 
     private long ofAll() {
         effects.forEach(stream::hold);
-        Map<Integer, Long> before = newest(HOLD_MILLIS);
+        List<WriteHold.Stand> stands = stands(HOLD_MILLIS, false);
+        for (int round = 0; round < RETURN_ROUNDS_MAX && isTorn(stands); round++) {
+            var _ = stands(HOLD_MILLIS, true);
+            stands = stands(HOLD_MILLIS, false);
+        }
+        Map<Integer, Long> before = indexes(stands);
         long millis = System.currentTimeMillis();
-        Map<Integer, Long> after = newest(0);
-        if (before.size() < effects.size() || !before.equals(after)) {
+        Map<Integer, Long> after = indexes(stands(0, false));
+        if (before.size() < effects.size() || !before.equals(after) || isTorn(stands)) {
             return -1;
         }
         for (GroupEffects group : effects) {
@@ -128,34 +137,29 @@ public final class Moments {
         return stream.mark(last, what(millis, told));
     }
 
-    /** The newest index of each group, by its leader. */
-    private Map<Integer, Long> newest(long holdMillis) {
-        List<CompletableFuture<Map<Integer, Long>>> answers = new ArrayList<>();
+    private static boolean isTorn(List<WriteHold.Stand> stands) {
+        Set<Long> lent = stands.stream().flatMap(stand -> stand.lent().stream()).collect(Collectors.toSet());
+        return stands.stream().anyMatch(stand -> !Collections.disjoint(lent, stand.settled()));
+    }
+
+    /** Where each group stands, by its leader. */
+    private List<WriteHold.Stand> stands(long holdMillis, boolean settlementsOnly) {
+        Args question = settlementsOnly ? Args.of("BALSA", "HOLD", "" + holdMillis, "SETTLEMENTS")
+                : Args.of("BALSA", "HOLD", "" + holdMillis);
+        List<CompletableFuture<List<WriteHold.Stand>>> answers = new ArrayList<>();
         Set<String> asked = new LinkedHashSet<>();
         for (GroupEffects group : effects) {
             ClusterMap.Node leader = others.leaders().leader(group.id());
             if (leader != null && asked.add(leader.id())) {
-                answers.add(leader.id().equals(others.self()) ? hold.hold(holdMillis)
-                        : others.ask().apply(leader.clusterAddress(), Args.of("BALSA", "HOLD", "" + holdMillis))
-                                .thenApply(Moments::indexes));
+                answers.add(leader.id().equals(others.self()) ? hold.hold(holdMillis, settlementsOnly)
+                        : others.ask().apply(leader.clusterAddress(), question).thenApply(WriteHold::read));
             }
         }
-        Map<Integer, Long> all = new HashMap<>();
-        for (CompletableFuture<Map<Integer, Long>> answer : answers) {
-            all.putAll(answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join());
-        }
-        return all;
+        return answers.stream()
+                .flatMap(answer -> answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().stream()).toList();
     }
 
-    private static Map<Integer, Long> indexes(byte[] bytes) {
-        RespReply reply = RespReply.parse(bytes);
-        if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
-            throw new IllegalStateException("a node of another version does not hold writes: " + reply);
-        }
-        Map<Integer, Long> found = new HashMap<>();
-        for (int i = 0; i + 1 < items.size(); i += 2) {
-            found.put((int) ((RespReply.Int) items.get(i)).value(), ((RespReply.Int) items.get(i + 1)).value());
-        }
-        return found;
+    private static Map<Integer, Long> indexes(List<WriteHold.Stand> stands) {
+        return stands.stream().collect(Collectors.toMap(WriteHold.Stand::group, WriteHold.Stand::index, Math::max));
     }
 }

@@ -2,14 +2,16 @@ package dev.balsa.node.mirror;
 
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,59 +23,106 @@ final class WriteHold {
     private static final long MILLIS_MAX = 1_000;
 
     private final List<HostedGroup> groups;
+    private final Set<HostedGroup> held = ConcurrentHashMap.newKeySet();
     private final AtomicLong number = new AtomicLong();
 
     WriteHold(List<HostedGroup> groups) {
         this.groups = groups;
     }
 
-    // BALSA HOLD millis: id and newest index of each group led here, once its writes are held; 0 lets them go on.
+    /**
+     * Where a group stands.
+     *
+     * @param index its newest one
+     * @param lent commands that have borrowed there
+     * @param settled commands that have run there with keys of others
+     */
+    record Stand(int group, long index, Set<Long> lent, Set<Long> settled) {}
+
+    // BALSA HOLD millis [SETTLEMENTS]: where each group led here stands, once its writes are held; 0 lets them go on.
     void hold(AdminCall call) {
-        Long millis = call.args().count() == 3 ? call.number(2, "value is not an integer or out of range") : null;
-        if (millis == null || millis < 0 || millis > MILLIS_MAX) {
-            if (call.args().count() != 3 || millis != null) {
-                call.reply().error("ERR a hold takes 0 to " + MILLIS_MAX + " milliseconds");
-            }
-            return;
+        Args args = call.args();
+        long millis = args.number(2);
+        boolean settlementsOnly = args.count() == 4 && args.is(3, "SETTLEMENTS");
+        if (millis < 0 || millis > MILLIS_MAX || args.count() > 3 && !settlementsOnly) {
+            call.reply().error("ERR a hold takes 0 to " + MILLIS_MAX + " milliseconds");
+        } else {
+            call.answerWith(hold(millis, settlementsOnly), WriteHold::write);
         }
-        call.answerWith(hold(millis), WriteHold::write);
     }
 
-    private static void write(RespWriter reply, Map<Integer, Long> indexes) {
-        reply.array(2L * indexes.size());
-        indexes.forEach((group, index) -> {
-            reply.integer(group);
-            reply.integer(index);
-        });
+    private static void write(RespWriter reply, List<Stand> stands) {
+        reply.array(stands.size());
+        for (Stand stand : stands) {
+            reply.array(3L + stand.lent.size() + stand.settled.size());
+            reply.integer(stand.group);
+            reply.integer(stand.index);
+            reply.integer(stand.lent.size());
+            stand.lent.forEach(reply::integer);
+            stand.settled.forEach(reply::integer);
+        }
     }
 
-    /** Holds writes for so long, 0: no longer; completes with the newest index of each group that is led here. */
-    CompletableFuture<Map<Integer, Long>> hold(long millis) {
+    /** Reads what another node has answered. */
+    static List<Stand> read(byte[] bytes) {
+        RespReply reply = RespReply.parse(bytes);
+        if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
+            throw new IllegalStateException("a node of another version does not hold writes: " + reply);
+        }
+        return items.stream().map(item -> {
+            List<Long> all = ((RespReply.Array) item).items().stream().map(n -> ((RespReply.Int) n).value()).toList();
+            int settledAt = 3 + all.get(2).intValue();
+            return new Stand(all.get(0).intValue(), all.get(1), Set.copyOf(all.subList(3, settledAt)),
+                    Set.copyOf(all.subList(settledAt, all.size())));
+        }).toList();
+    }
+
+    /**
+     * Holds writes for so long, 0: no longer.
+     *
+     * @param settlementsOnly whether all go on but commands with keys of several groups
+     */
+    CompletableFuture<List<Stand>> hold(long millis, boolean settlementsOnly) {
         long mine = number.incrementAndGet();
-        List<HostedGroup> led = groups.stream().filter(group -> group.raft().leadership().isLeader()).toList();
-        List<CompletableFuture<Long>> indexes = new ArrayList<>();
-        for (HostedGroup group : led) {
-            CompletableFuture<Void> quiet = millis == 0 ? CompletableFuture.completedFuture(null)
-                    : group.pauseWrites().orTimeout(millis, TimeUnit.MILLISECONDS);
-            indexes.add(quiet.thenCompose(_ -> newest(group)));
-        }
-        CompletableFuture<Map<Integer, Long>> all =
-                CompletableFuture.allOf(indexes.toArray(CompletableFuture[]::new)).thenApply(_ -> {
-                    Map<Integer, Long> found = new TreeMap<>();
-                    for (int i = 0; i < led.size(); i++) {
-                        found.put(led.get(i).spec().id(), indexes.get(i).join());
-                    }
-                    return found;
-                });
-        if (millis == 0) {
-            return all.whenComplete((_, _) -> led.forEach(HostedGroup::resumeWrites));
-        }
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> {
-            if (number.get() == mine) {
-                led.forEach(HostedGroup::resumeWrites);
+        boolean pauses = millis > 0 && !settlementsOnly;
+        List<CompletableFuture<Stand>> stands = new ArrayList<>();
+        for (HostedGroup group : groups) {
+            if (!group.raft().leadership().isLeader()) {
+                continue;
             }
-        });
+            CompletableFuture<Void> quiet = CompletableFuture.completedFuture(null);
+            if (pauses) {
+                held.add(group);
+                settlementsWait(group, true);
+                quiet = group.pauseWrites().orTimeout(millis, TimeUnit.MILLISECONDS);
+            } else if (settlementsOnly && held.contains(group)) {
+                group.resumeWrites();
+            }
+            stands.add(quiet.thenCompose(_ -> newest(group)).thenCompose(index -> group.between(now ->
+                    new Stand(group.spec().id(), index, now.loans().borrowers().keySet(),
+                            Set.copyOf(now.loans().settled().keySet())))));
+        }
+        CompletableFuture<List<Stand>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> stands.stream().map(CompletableFuture::join).toList());
+        if (millis == 0) {
+            return all.whenComplete((_, _) -> end(mine));
+        }
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> end(mine));
         return all;
+    }
+
+    /** Unless a later hold has begun. Also of groups that another node leads by now. */
+    private void end(long ofHold) {
+        for (HostedGroup group : List.copyOf(held)) {
+            if (number.get() == ofHold && held.remove(group)) {
+                settlementsWait(group, false);
+                group.resumeWrites();
+            }
+        }
+    }
+
+    private static void settlementsWait(HostedGroup group, boolean wanted) {
+        group.slots().loop().execute(() -> group.slots().held().settlementsWait(wanted));
     }
 
     /** What is committed by now: everything that anybody was told. */

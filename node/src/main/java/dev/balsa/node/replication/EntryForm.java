@@ -67,7 +67,8 @@ final class EntryForm {
         boolean slots = spec.name().startsWith("balsa|slot") && runner.keyspace().slots().version() == 0;
         boolean follows = spec.name().equals("balsa|follow") && lowest < EntryHeader.READS_FOLLOW;
         boolean numbers = spec.name().equals("balsa|sender") && lowest < EntryHeader.READS_SENDERS
-                && !runner.keyspace().senders().seen() && log.leadership().isLeader();
+                && !runner.keyspace().senders().seen() && !runner.keyspace().loans().seen()
+                && log.leadership().isLeader();
         if (numbers) {
             // Who hears that it must do without asks no more, so nobody is told before it is known.
             boolean known = asked;

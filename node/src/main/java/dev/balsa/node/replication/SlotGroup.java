@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -138,8 +139,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     @Override
     public void submit(Request request, Args args) {
-        // A part of a command over several groups comes as places in the whole command's bytes.
-        Args whole = args.laidOut();
+        Args whole = args.laidOut(); // A part of a split command comes as places in the whole command's bytes.
         if (loop.inEventLoop()) {
             accept(request, whole);
         } else {
@@ -161,6 +161,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     @Override
     public boolean mayEvict() {
         return leads && raft != null && quiet == null && !watch.isRunning();
+    }
+
+    /** What waits for keys on loan; on the loop. */
+    public HeldBack held() {
+        return held;
     }
 
     ScriptWatch scripts() {
@@ -265,8 +270,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
-            // Runs when this turn's sockets have been read: all that arrived together leaves together.
-            loop.execute(flush);
+            loop.execute(flush); // When this turn's sockets have been read: what arrived together leaves together.
         }
     }
 
@@ -591,10 +595,6 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     }
 
     private RaftGroup log() {
-        RaftGroup group = raft;
-        if (group == null) {
-            throw new IllegalStateException("group " + name + " is not open");
-        }
-        return group;
+        return Objects.requireNonNull(raft, "the group is not open");
     }
 }

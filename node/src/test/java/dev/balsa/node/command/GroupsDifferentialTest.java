@@ -30,9 +30,11 @@ class GroupsDifferentialTest {
     private static final int SHOWN = 40;
     private static final String SCRIPT = "return redis.pcall(unpack(ARGV))";
 
-    /** Not about keys, or about all of them, which no group has; how a value is kept is no group's promise. */
-    private static final Set<String> LEFT_OUT = Set.of("SWAPDB", "SELECT", "SCAN", "RANDOMKEY", "FLUSHALL", "FLUSHDB",
-            "OBJECT", "MEMORY", "KEYS", "DBSIZE", "XINFO", "XGROUP");
+    /** Cursors are each server's own; how a value is kept, and since when, is not promised of one that was lent. */
+    private static final Set<String> LEFT_OUT = Set.of("SELECT", "SCAN", "OBJECT", "MEMORY", "XINFO");
+    /** They touch keys that no script can declare. */
+    private static final Set<String> NOT_IN_SCRIPTS =
+            Set.of("SWAPDB", "RANDOMKEY", "FLUSHALL", "FLUSHDB", "KEYS", "DBSIZE", "SORT", "SORT_RO");
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -45,8 +47,7 @@ class GroupsDifferentialTest {
     @Test
     void keys_of_several_groups_are_used_as_on_one_server() throws Exception {
         RedisServer.require();
-        LocalNode node = LocalNode.start(directory, "--groups", "3", "--commands-span-groups", "yes",
-                "--appendfsync", "everysec");
+        LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
         try (RedisConnection redis = new RedisConnection(); RespConnection ours = new RespConnection(node.port())) {
             RandomCommands commands = new RandomCommands(seed, DifferentialTest.payloads(redis));
             for (int i = 0; i < REQUESTS; i++) {
@@ -70,12 +71,10 @@ class GroupsDifferentialTest {
     private List<String> next(RandomCommands commands) {
         List<String> request = commands.next();
         String name = request.getFirst().toUpperCase(Locale.ROOT);
-        boolean blocks = name.startsWith("B") && !name.startsWith("BIT");
-        boolean elsewhere = name.equals("MOVE") || request.stream().anyMatch("DB"::equalsIgnoreCase)
-                || request.stream().anyMatch("BLOCK"::equalsIgnoreCase);
         boolean newer = name.matches("Z(REV)?RANK") && request.size() > 3;
-        boolean follows = request.contains("BY") || request.contains("GET");
-        return LEFT_OUT.contains(name) || blocks || elsewhere || newer || follows ? next(commands) : request;
+        // In a transaction Redis would have done it before it is known that it is refused here.
+        boolean overflows = name.matches("LSET|RESTORE") && request.size() > 2 && request.get(2).length() > 9;
+        return LEFT_OUT.contains(name) || newer || overflows ? next(commands) : request;
     }
 
     private void compare(List<String> sent, List<String> inside, RespConnection ours, RespConnection redis)
@@ -108,7 +107,11 @@ class GroupsDifferentialTest {
             throws IOException {
         List<List<String>> queue = new ArrayList<>(List.of(first));
         for (int i = random.nextInt(4); i > 0; i--) {
-            queue.add(next(commands));
+            List<String> request = next(commands);
+            // Where the patterns lead of what another SORT is about to store, nobody knows beforehand.
+            if (!isSort(request) || queue.stream().noneMatch(GroupsDifferentialTest::isSort)) {
+                queue.add(request);
+            }
         }
         for (List<String> request : queue) {
             for (List<String> before : Differences.consumersFor(request)) {
@@ -142,12 +145,17 @@ class GroupsDifferentialTest {
         }
     }
 
+    private static boolean isSort(List<String> request) {
+        return request.getFirst().toUpperCase(Locale.ROOT).startsWith("SORT");
+    }
+
     /** Its keys are declared, as Redis asks for. */
     private void script(List<String> request, RespConnection ours, RespConnection redis) throws IOException {
         Args words = Args.of(request.toArray(String[]::new));
         Command command = Commands.TABLE.find(words);
         List<String> keys = new ArrayList<>();
-        if (command == null || !command.spec().accepts(words.count())
+        if (command == null || !command.spec().accepts(words.count()) || command.spec().mayWait(words)
+                || NOT_IN_SCRIPTS.contains(command.word())
                 || SpecTable.keys(command.spec(), words, at -> keys.add(words.text(at))) < 0) {
             compare(request, request, ours, redis);
             return;

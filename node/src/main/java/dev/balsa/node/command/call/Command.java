@@ -35,6 +35,11 @@ public record Command(
         return runsScript && spec.isWrite();
     }
 
+    /** Whether it is a client's command that changes whole databases, scripts or functions. */
+    public boolean writesWithoutKeys() {
+        return spec.isWrite() && spec.keySpecs().isEmpty() && !spec.name().startsWith("balsa|");
+    }
+
     /** The body of commands that are not run against a keyspace. */
     public static final Body ELSEWHERE =
             call -> call.reply().error("ERR '" + call.args().text(0) + "' is not run against a keyspace");

@@ -16,6 +16,9 @@ public interface CommandContext {
      */
     boolean isAs72();
 
+    /** Whether the slot is one of this group's; the same on each replica. */
+    boolean owns(int slot);
+
     /** Who notes what commands do; null: nobody. */
     @Nullable Witness witness();
 }

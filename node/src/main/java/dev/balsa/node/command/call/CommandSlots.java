@@ -17,6 +17,8 @@ public final class CommandSlots {
     /** The group runs the command. */
     public static final int HERE = -1;
 
+    /** Where BALSA LEND says what it wants; the number of watched keys follows. */
+    public static final int LOAN_KIND_AT = 6;
     private static final int SLOT_SHIFT = 33;
 
     private CommandSlots() {}
@@ -36,8 +38,8 @@ public final class CommandSlots {
          */
         void read(int slot);
 
-        /** One that is to leave the group from now on. */
-        default void leaves(int slot) {}
+        /** One that must not be lent, whoever holds it: it is watched, or comes or goes. */
+        default void unlent(int slot) {}
     }
 
     /** {@link #HERE}, or a slot that the group does not hold: leaving, away, or not here yet. */
@@ -75,12 +77,13 @@ public final class CommandSlots {
         }
         switch (command.spec().name()) {
             case "balsa|watch" -> ofKeys(args, 2, to);
-            case "balsa|full" -> find(commands, Settlement.tail(args, 2), to);
+            case "balsa|full", "balsa|xfrom" -> find(commands, Settlement.tail(args, 2), to);
             case "balsa|lend" -> ofLoan(args, to);
             case "balsa|settle", "balsa|settlefree" -> ofSettlement(commands, args, to);
             case "balsa|slots" -> ofFence(args, to);
             case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
                     : (int) (Scan.cursor(args, 1) >>> SLOT_SHIFT) & (Slots.COUNT - 1));
+            case "sort", "sort_ro" -> ofSort(command, args, to);
             case "keys", "dbsize", "randomkey" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> {
@@ -100,6 +103,16 @@ public final class CommandSlots {
         }
     }
 
+    /** A pattern may lead to any key. */
+    private static void ofSort(Command command, Args args, Sink to) {
+        ofCommand(command, args, to);
+        for (int i = 3; i < args.count(); i++) {
+            if (args.text(i).contains("*")) {
+                to.read(HERE);
+            }
+        }
+    }
+
     private static void ofKeys(Args args, int from, Sink to) {
         for (int i = from; i < args.count(); i++) {
             to.slot(Slots.slot(args, i));
@@ -109,6 +122,8 @@ public final class CommandSlots {
     private static void ofTransaction(CommandTable commands, Args args, Sink to) {
         Transaction transaction = new Transaction();
         if (transaction.open(args, Integer.MAX_VALUE)) {
+            // The mark of a lent key still holds when another group has changed the key.
+            transaction.watchedKeys(at -> to.unlent(Slots.slot(args, at)));
             Args inner = new Args();
             while (transaction.next(inner)) {
                 find(commands, inner, to);
@@ -122,14 +137,17 @@ public final class CommandSlots {
         int from = keysOfLoan(args);
         if (from > 0) {
             ofKeys(args, from, to);
+            if (args.is(LOAN_KIND_AT, "ALL")) {
+                to.emptied();
+            }
         }
     }
 
     /** Where the keys of BALSA LEND begin that are to be lent; 0: it is malformed. */
     public static int keysOfLoan(Args args) {
-        long watched = args.count() > 6 ? args.number(5) : -1;
-        long from = 6 + watched * 3;
-        return watched < 0 || watched > args.count() || from >= args.count() ? 0 : (int) from;
+        long watched = args.count() > LOAN_KIND_AT + 1 ? args.number(LOAN_KIND_AT + 1) : -1;
+        long from = LOAN_KIND_AT + 2 + watched * 3;
+        return watched < 0 || watched > args.count() || from > args.count() ? 0 : (int) from;
     }
 
     /** Those of the command inside that this group holds itself. */
@@ -140,10 +158,7 @@ public final class CommandSlots {
         } catch (IllegalArgumentException malformed) {
             return;
         }
-        BitSet guests = new BitSet();
-        for (int i = 0; i < settlement.keys(); i++) {
-            guests.set(Slots.slot(args, settlement.keyAt(i)));
-        }
+        BitSet guests = settlement.slots();
         find(commands, settlement.command(), new Sink() {
             @Override
             public void slot(int slot) {
@@ -159,15 +174,22 @@ public final class CommandSlots {
 
             @Override
             public void read(int slot) {
-                to.read(slot);
+                to.read(HERE);
+            }
+
+            @Override
+            public void unlent(int slot) {
+                to.unlent(slot);
             }
         });
     }
 
     private static void ofFence(Args args, Sink to) {
-        if (args.count() == 6 && args.is(2, "FENCE")) {
+        if (args.count() > 2 && args.is(2, "OWN")) {
+            to.unlent(Loans.WHOLE);
+        } else if (args.count() == 6 && args.is(2, "FENCE")) {
             try {
-                Slots.parse(args.text(5)).stream().forEach(to::leaves);
+                Slots.parse(args.text(5)).stream().forEach(to::unlent);
             } catch (IllegalArgumentException malformed) {
                 // It is refused when it runs.
                 return;
@@ -217,8 +239,8 @@ public final class CommandSlots {
         }
 
         @Override
-        public void leaves(int leaving) {
-            slot(leaving);
+        public void unlent(int needed) {
+            slot(needed);
         }
 
         @Override

@@ -1,15 +1,17 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
 
 /*
- *     BALSA SETTLE  id began protocol  keys values  (lender key)   (database key deadline value)   command
- *                   2  3     4         5    6       * keys         * values
+ *     BALSA SETTLE  id began protocol  keys values  most wholes  (lender key)  (database key deadline value)  command
+ *                   2  3     4         5    6       7    8       * keys        * values
  */
 
 /** A command that runs with keys of other groups, and those keys. Immutable; valid as long as its arguments. */
 public final class Settlement {
-    private static final int KEYS_AT = 7;
+    private static final int KEYS_AT = 9;
     private static final int KEY_WORDS = 2;
     /** What a value takes: its database, key, deadline and itself. */
     public static final int VALUE_WORDS = 4;
@@ -28,7 +30,7 @@ public final class Settlement {
 
     /** Whether a command of an entry is one. */
     public static boolean isOne(String name) {
-        return name.startsWith("balsa|settle");
+        return name.equals("balsa|settle") || name.equals("balsa|settlefree");
     }
 
     /**
@@ -51,6 +53,7 @@ public final class Settlement {
         for (int i = 0; i < keys; i++) {
             number(args, KEYS_AT + i * KEY_WORDS, Integer.MAX_VALUE);
         }
+        number(args, 7, Integer.MAX_VALUE);
         return new Settlement(args, (int) keys, (int) valuesAt, (int) commandAt);
     }
 
@@ -63,9 +66,23 @@ public final class Settlement {
         return number;
     }
 
-    /** How many keys were lent. */
-    int keys() {
-        return keys;
+    /** The most bytes of values that may go from group to group. */
+    public int mostBytes() {
+        return (int) args.number(7);
+    }
+
+    /** The groups that are lent as a whole; they are written as slots are, and none as a minus. */
+    public BitSet wholes() {
+        return args.is(8, "-") ? new BitSet() : Slots.parse(args.text(8));
+    }
+
+    /** The slots of the keys that were lent. */
+    public BitSet slots() {
+        BitSet slots = new BitSet();
+        for (int i = 0; i < keys; i++) {
+            slots.set(Slots.slot(args, keyAt(i)));
+        }
+        return slots;
     }
 
     /** Where the name of lent key {@code i} stands; its lender is before it. */
@@ -89,7 +106,7 @@ public final class Settlement {
     }
 
     /** The arguments from one on, in the same bytes. */
-    static Args tail(Args args, int from) {
+    public static Args tail(Args args, int from) {
         Args tail = new Args();
         tail.reset(args.array());
         for (int i = from; i < args.count(); i++) {

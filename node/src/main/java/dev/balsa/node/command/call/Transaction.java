@@ -5,6 +5,7 @@ import dev.balsa.node.engine.shared.WatchMarks;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -62,8 +63,15 @@ public final class Transaction {
         return commands;
     }
 
-    /** Whether no watched key has changed. The watchers are gone afterwards. */
-    public boolean admits(Keyspace keyspace) {
+    /** Tells where the names of the watched keys stand. */
+    void watchedKeys(IntConsumer to) {
+        for (int i = 0; i < watched; i++) {
+            to.accept(watchedAt(i) + 1);
+        }
+    }
+
+    /** Whether no watched key has changed. */
+    public boolean isUnchanged(Keyspace keyspace) {
         WatchMarks marks = keyspace.marks();
         boolean unchanged = true;
         for (int i = 0; i < watched; i++) {
@@ -71,9 +79,15 @@ public final class Transaction {
             unchanged &= marks.holds(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2),
                     keyspace.logMillis());
         }
+        return unchanged;
+    }
+
+    /** As {@link #isUnchanged}; the watchers are gone afterwards. */
+    public boolean admits(Keyspace keyspace) {
+        boolean unchanged = isUnchanged(keyspace);
         for (int i = 0; i < watched; i++) {
             int p = watchedAt(i);
-            marks.leave(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2));
+            keyspace.marks().leave(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2));
         }
         return unchanged;
     }

@@ -24,6 +24,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.KeyspaceEvents;
+import dev.balsa.node.command.call.LentKeys;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.engine.Database;
@@ -38,13 +39,14 @@ public final class KeyCommands {
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys and their nested items",
-                            "Removes keys. Not atomic across slot groups."),
+                            "Removes keys. Atomic across groups with several-groups atomic."),
             write("unlink", -2, KeyCommands::unlink, FAST).of("generic").eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("4.0.0", "O(1) a key, freeing is done later",
-                            "Removes keys and frees their memory later. Not atomic across slot groups."),
+                            "Removes keys and frees their memory later."
+                                    + " Atomic across groups with several-groups atomic."),
             read("exists", -2, KeyCommands::exists, FAST).of("generic").keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
@@ -201,6 +203,9 @@ public final class KeyCommands {
             call.reply().error(NO_SUCH_KEY);
             return;
         }
+        if (LentKeys.refusesRename(call, ref)) {
+            return;
+        }
         if (!call.args().same(1, 2)) {
             move(call, ref, call.db(), 2);
         }
@@ -215,6 +220,9 @@ public final class KeyCommands {
             return;
         }
         boolean free = !call.args().same(1, 2) && call.peek(2) == MISSING;
+        if (free && LentKeys.refusesRename(call, ref)) {
+            return;
+        }
         if (free) {
             move(call, ref, call.db(), 2);
         }

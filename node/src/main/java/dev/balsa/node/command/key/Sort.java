@@ -5,6 +5,7 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.LentKeys;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.SortedSets;
@@ -99,6 +100,11 @@ final class Sort {
                 }
             }
         }
+        if (call.keyspace().loans().guests().areHere() && (leadsAway(by) || gets.stream().anyMatch(this::leadsAway))) {
+            call.reply().error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
+                    + " give the pattern the hash tag of the sorted key");
+            return;
+        }
         int[] order = order();
         if (order.length == 0 && elements.count() > 0) {
             call.reply().error(CommandError.SORT_SCORES);
@@ -112,6 +118,17 @@ final class Sort {
         } else {
             reply(order, from, Math.max(from, to));
         }
+    }
+
+    /** Whether a pattern leads to a key that the front has not borrowed. */
+    private boolean leadsAway(@Nullable SortPattern pattern) {
+        for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
+            byte[] key = pattern.key(element(i));
+            if (!LentKeys.isHere(call.keyspace(), call.context(), key, 0, key.length)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     // -- elements -------------------------------------------------------------------------------------------------

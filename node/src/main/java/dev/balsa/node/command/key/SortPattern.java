@@ -36,10 +36,7 @@ final class SortPattern {
         if (star < 0) {
             return null;
         }
-        byte[] key = new byte[keyEnd - 1 + element.length];
-        System.arraycopy(text, 0, key, 0, star);
-        System.arraycopy(element, 0, key, star, element.length);
-        System.arraycopy(text, star + 1, key, star + element.length, keyEnd - star - 1);
+        byte[] key = key(element);
         int ref = db.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
             return null;
@@ -51,6 +48,15 @@ final class SortPattern {
             return found ? db.hashes().value().copy() : null;
         }
         return db.type(ref) == ValueType.STRING ? Strings.bytes(db, ref) : null;
+    }
+
+    /** The key that an element leads to, if it {@link #hasStar}. */
+    byte[] key(byte[] element) {
+        byte[] key = new byte[keyEnd - 1 + element.length];
+        System.arraycopy(text, 0, key, 0, star);
+        System.arraycopy(element, 0, key, star, element.length);
+        System.arraycopy(text, star + 1, key, star + element.length, keyEnd - star - 1);
+        return key;
     }
 
     /** A field is named behind an arrow that is not at the very end. */

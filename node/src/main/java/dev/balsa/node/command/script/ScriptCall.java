@@ -3,7 +3,7 @@ package dev.balsa.node.command.script;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
-import dev.balsa.node.engine.shared.Loans;
+import dev.balsa.node.command.call.LentKeys;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
@@ -12,7 +12,6 @@ import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -121,17 +120,12 @@ final class ScriptCall {
     }
 
     private static boolean keysElsewhere(ScriptRun run, Command command, Args args) {
-        Scripting.Surroundings surroundings = run.scripting().surroundings();
-        if (surroundings.ownsAll()) {
+        if (run.scripting().surroundings().ownsAll()) {
             return false;
         }
         boolean[] elsewhere = new boolean[1];
-        Loans loans = run.keyspace().loans();
-        int keys = SpecTable.keys(command.spec(), args, at -> {
-            int slot = Slots.slot(args, at);
-            elsewhere[0] |= loans.isLent(slot) || !surroundings.owns(slot)
-                    && !loans.guests().isOne(args.array(), args.offset(at), args.length(at));
-        });
+        int keys = SpecTable.keys(command.spec(), args, at -> elsewhere[0] |=
+                !LentKeys.isHere(run.keyspace(), run.scripting(), args.array(), args.offset(at), args.length(at)));
         return keys > 0 && elsewhere[0];
     }
 

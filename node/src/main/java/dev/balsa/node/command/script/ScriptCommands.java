@@ -32,6 +32,8 @@ public final class ScriptCommands {
             "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE";
     static final String KEYS_ONLY_READ =
             "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS";
+    private static final String OVER_GROUPS =
+            " Keys of other groups must be declared, and their values fit in loan-max-bytes.";
     static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
     public static final List<Command> TABLE = table(
@@ -102,14 +104,14 @@ public final class ScriptCommands {
     static Row writing(String name, Command.Body body, String since, String summary) {
         return logged(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
                 .runsScript().countedKeys("RW ACCESS UPDATE", 2)
-                .doc(since, "that of the script", summary);
+                .doc(since, "that of the script", summary + OVER_GROUPS);
     }
 
     /** A row of a command that runs what only reads. */
     static Row reading(String name, Command.Body body, String summary) {
         return read(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
                 .group("scripting").acl("scripting").runsScript().countedKeys("RO ACCESS", 2)
-                .doc("7.0.0", "that of the script", summary);
+                .doc("7.0.0", "that of the script", summary + OVER_GROUPS);
     }
 
     /** A row of a command that goes through the log although it is no write by its flags. */

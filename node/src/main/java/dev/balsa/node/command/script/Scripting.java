@@ -158,6 +158,11 @@ public final class Scripting implements CommandContext {
         as72 = throughout;
     }
 
+    @Override
+    public boolean owns(int slot) {
+        return surroundings.owns(slot);
+    }
+
     Surroundings surroundings() {
         return surroundings;
     }

@@ -26,7 +26,7 @@ public final class FollowingCommands {
                     .doc("3.0.0", "O(1)", "Hears what a server that is about to follow says of itself."));
 
     /** For a moment that all groups have in common. */
-    static final Row HOLD = elsewhere("hold", 3, ADMIN, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row HOLD = elsewhere("hold", -3, ADMIN, NOSCRIPT, NO_MULTI).of("server").internal()
             .doc("7.2.0", "O(N), N = groups", "Holds up writes of the groups led here for some milliseconds.");
 
     static final Row FEEDS = elsewhere("feeds", 2, NOSCRIPT).of("server")

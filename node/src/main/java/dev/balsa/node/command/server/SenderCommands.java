@@ -13,12 +13,15 @@ import dev.balsa.node.engine.shared.Senders;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /*
  * What a front's link says to a group whose writes it numbers, which Senders explains:
  *
  *     BALSA SENDER OPEN id protocol     OK
+ *     BALSA SENDER OPENONE id protocol  OK; the link has one write at a time
+ *     BALSA SENDER HEARD id number      OK; replies up to this one need not be kept
  *     BALSA SENDER RESUME id from       forgotten, then number and reply (nil: not kept) of each write that has run
  *                                       from this number on; nil: nothing is known of the sender
  */
@@ -38,12 +41,21 @@ final class SenderCommands {
         Keyspace keyspace = call.keyspace();
         if (id == 0 || id == Long.MIN_VALUE || number < 0) {
             call.reply().error(CommandError.SYNTAX);
-        } else if (args.is(2, "OPEN")) {
+        } else if (args.is(2, "OPEN") || args.is(2, "OPENONE")) {
             if (keyspace.senders().open(id, number == 3 ? 3 : 2, keyspace.logMillis())) {
+                if (args.is(2, "OPENONE")) {
+                    Objects.requireNonNull(keyspace.senders().find(id)).oneAtATime();
+                }
                 call.reply().ok();
             } else {
                 call.reply().error("ERR there was a sender with this id");
             }
+        } else if (args.is(2, "HEARD")) {
+            Senders.Sender sender = keyspace.senders().find(id);
+            if (sender != null) {
+                sender.heard(number);
+            }
+            call.reply().ok();
         } else if (args.is(2, "RESUME")) {
             resume(call, id, number);
         } else {

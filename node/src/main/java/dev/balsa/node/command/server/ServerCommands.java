@@ -21,6 +21,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.key.KeyCommands;
 import dev.balsa.node.command.script.ScriptCommands;
+import dev.balsa.node.command.stream.StreamReadCommands;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
@@ -178,7 +179,7 @@ public final class ServerCommands {
                     FollowingCommands.HOLD, elsewhere("map", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
                     ScriptCommands.KEEP, StopLeaseCommand.LEASE, LoanCommands.LEND, LoanCommands.OUTCOME,
-                    LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
+                    LoanCommands.PEEK, LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
                     MapCommand.SETGROUPS, MapCommand.SETMAP, LoanCommands.SETTLE, LoanCommands.SETTLED,
                     LoanCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
                     SlotCommands.SLOTS, LookBackCommands.SLOW,
@@ -190,7 +191,7 @@ public final class ServerCommands {
                     TransactionCommands.UNWATCH,
                     elsewhere("users", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
                             .doc("7.2.0", "O(N), N = users", "Replies with the users that this node knows."),
-                    ScriptCommands.VERDICT, TransactionCommands.WATCH));
+                    ScriptCommands.VERDICT, TransactionCommands.WATCH, StreamReadCommands.XFROM));
 
     private ServerCommands() {}
 

@@ -5,11 +5,15 @@ import static dev.balsa.node.command.call.Row.table;
 import static dev.balsa.node.command.call.Row.write;
 import static dev.balsa.node.engine.Keyspace.MISSING;
 import static dev.balsa.proto.command.CommandFlag.BLOCKING;
+import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
+import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.call.Row;
+import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.Waiters;
@@ -41,6 +45,11 @@ public final class StreamReadCommands {
                             "Replies with entries that no consumer of the group was given, or with those that this"
                                     + " one was given and has not acknowledged."));
 
+    /** A subcommand of BALSA, for fronts that read streams of several groups. */
+    public static final Row XFROM = read("xfrom", -6, StreamReadCommands::xfrom, NOSCRIPT, NO_MULTI).of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = streams", "Replies with the ids behind which XREAD or XREADGROUP would read.");
+
     private static final long NEVER_WAITS = -1;
 
     private StreamReadCommands() {}
@@ -53,6 +62,11 @@ public final class StreamReadCommands {
     // XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key ...] id [id ...]
     private static void xreadgroup(Call call) {
         new Reading(call, true).run();
+    }
+
+    // BALSA XFROM XREAD ... | XREADGROUP ...
+    private static void xfrom(Call call) {
+        new Reading(call.with(Settlement.tail(call.args(), 2)), call.args().is(2, "XREADGROUP")).replyIds();
     }
 
     /** One XREAD or XREADGROUP. */
@@ -98,6 +112,19 @@ public final class StreamReadCommands {
             reply.truncate(mark);
             if (timeoutMillis == NEVER_WAITS || !waits(after)) {
                 reply.nilArray();
+            }
+        }
+
+        /** Replies the command's error, or where it would go on; changes nothing. */
+        void replyIds() {
+            StreamId @Nullable [] after = readsOptions() ? ids() : null;
+            if (after == null) {
+                return;
+            }
+            call.reply().array(streams);
+            for (int i = 0; i < streams; i++) {
+                Stream stream = grouped ? Streams.at(call.db(), call.find(streamsAt + i)) : null;
+                call.reply().bulk((stream == null ? after[i] : stream.group(findGroup(stream)).last()).toString());
             }
         }
 

@@ -92,13 +92,14 @@ public final class StringCommands {
                     .tips("request_policy:multi_shard")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys",
-                            "Replies with the string values of several keys. Not atomic across slot groups."),
+                            "Replies with the string values of several keys."
+                                    + " Atomic across groups with several-groups atomic."),
             write("mset", -3, StringCommands::mset, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW UPDATE", 1, -1, 2)
                     .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                     .syntax("key_value=(key value)...")
                     .doc("1.0.1", "O(N), N = keys",
-                            "Sets the string values of several keys. Not atomic across slot groups."),
+                            "Sets the string values of several keys. Atomic across groups up to loan-max-bytes."),
             write("msetnx", -3, StringCommands::msetNx, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW INSERT", 1, -1, 2)
                     .syntax("key_value=(key value)...")

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class Guests {
     private final Map<ByteBuffer, Integer> lenders = new LinkedHashMap<>();
     private final Set<Place> changed = new LinkedHashSet<>();
     private boolean noting;
+    private long roomBytes;
 
     /** A key in one of the databases; equal by content. */
     public record Place(int database, ByteBuffer name) {
@@ -36,6 +38,15 @@ public final class Guests {
     public void begin() {
         changed.clear();
         noting = true;
+    }
+
+    /** So many bytes of the group's own values may come under lent keys. */
+    public void room(long bytes) {
+        roomBytes = bytes;
+    }
+
+    public long roomBytes() {
+        return roomBytes;
     }
 
     /** A key is lent by another group. */
@@ -63,6 +74,7 @@ public final class Guests {
     /** All keys of a database go, or become others. */
     public void changed(int database) {
         if (noting) {
+            List.copyOf(changed).forEach(place -> changed.add(new Place(database, place.name)));
             lenders.keySet().forEach(name -> changed.add(new Place(database, name)));
         }
     }

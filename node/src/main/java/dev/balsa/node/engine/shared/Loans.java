@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.shared;
 
+import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * If the front that has begun it is gone, the lender asks the home for the outcome, which is either there or can never
  * come about: CANCEL writes down that the command is void. Such a mark is needed as long as a SETTLE may be under way.
  * Each says which time the home's log had before the first key was lent; an old one is refused, and marks outlive that.
+ *
+ * A front that was only cut off asks later, when the groups have long put things right. It must not hear that its
+ * command is void, or it would run it again: so the reply is kept until the front has heard it, and where such replies
+ * were dropped the home says that it cannot tell.
  */
 
 /** What a group has lent, and what became of commands with keys of others: replicated. Owned by the engine thread. */
@@ -40,16 +45,35 @@ public final class Loans {
     /** Longer replies are not kept for a front that has not heard them. */
     public static final int REPLY_MAX_BYTES = 64 << 10;
 
+    /** Stands for all slots, those that are yet to come too: lent when the group is lent as a whole. */
+    public static final int WHOLE = Slots.COUNT;
+    /** In the place of a {@link Change}'s deadline: it is a command for whole databases, and the value is its RESP. */
+    public static final long COMMAND = -1;
+    private static final int UNHEARD_MAX = 1024;
+
     private final LinkedHashMap<Long, Loan> lent = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Outcome> settled = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> voids = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Unheard> unheard = new LinkedHashMap<>();
     private final BitSet slots = new BitSet();
     private final Guests guests = new Guests();
     private boolean seen;
     private boolean passedOver;
     private long changes;
 
-    private record Loan(int home, BitSet slots) {}
+    /** Of commands that began up to this time, nothing may be left although they have run. */
+    private long forgottenMillis = -1;
+
+    private record Loan(Terms terms, BitSet slots) {}
+
+    private record Unheard(long sinceMillis, Outcome outcome) {}
+
+    /**
+     * To whom something is lent.
+     *
+     * @param patienceMillis after which the lender takes the front for dead
+     */
+    public record Terms(int home, int patienceMillis) {}
 
     /**
      * A key of another group that the command has changed.
@@ -71,6 +95,11 @@ public final class Loans {
     /** Whether there ever was any: then every member can read such entries. */
     public boolean seen() {
         return seen;
+    }
+
+    /** Every member has said that it can read such entries. */
+    public void see() {
+        seen = true;
     }
 
     /** Counts what changes in what is lent; for who waits for it, no part of the state. */
@@ -101,12 +130,12 @@ public final class Loans {
     }
 
     /** Lends slots, none of which is lent, to a command that runs in another group; false if it has some already. */
-    public boolean lend(long id, int home, BitSet wanted) {
+    public boolean lend(long id, Terms terms, BitSet wanted) {
         seen = true;
         if (lent.containsKey(id) || isAnyLent(wanted)) {
             return false;
         }
-        lent.put(id, new Loan(home, (BitSet) wanted.clone()));
+        lent.put(id, new Loan(terms, (BitSet) wanted.clone()));
         slots.or(wanted);
         changes++;
         return true;
@@ -123,11 +152,11 @@ public final class Loans {
         return true;
     }
 
-    /** The commands that have borrowed here, each with its home. */
-    public SortedMap<Long, Integer> homes() {
-        TreeMap<Long, Integer> homes = new TreeMap<>();
-        lent.forEach((id, loan) -> homes.put(id, loan.home));
-        return homes;
+    /** The commands that have borrowed here. */
+    public SortedMap<Long, Terms> borrowers() {
+        TreeMap<Long, Terms> borrowers = new TreeMap<>();
+        lent.forEach((id, loan) -> borrowers.put(id, loan.terms));
+        return borrowers;
     }
 
     /**
@@ -160,7 +189,8 @@ public final class Loans {
      */
     public boolean maySettle(long id, long beganMillis, long nowMillis) {
         seen = true;
-        return !settled.containsKey(id) && !voids.containsKey(id) && nowMillis - beganMillis < SETTLE_MAX_MILLIS;
+        return !settled.containsKey(id) && !unheard.containsKey(id) && !voids.containsKey(id)
+                && nowMillis - beganMillis < SETTLE_MAX_MILLIS;
     }
 
     /** The command has run. */
@@ -168,10 +198,11 @@ public final class Loans {
         settled.put(id, outcome);
     }
 
-    /** What became of the command; null: it has not run, and never will. */
+    /** What became of the command; null: it never runs from now on, and has not unless {@link #mayHaveForgotten}. */
     public @Nullable Outcome outcome(long id, long nowMillis) {
         seen = true;
-        Outcome outcome = settled.get(id);
+        Unheard kept = unheard.get(id);
+        Outcome outcome = kept == null ? settled.get(id) : kept.outcome;
         if (outcome == null) {
             voids.values().removeIf(since -> nowMillis - since > VOID_MILLIS);
             voids.putIfAbsent(id, nowMillis);
@@ -179,9 +210,27 @@ public final class Loans {
         return outcome;
     }
 
-    /** Every lender has its keys back. */
+    /** Whether a command that began then may have run, although there is no outcome. */
+    public boolean mayHaveForgotten(long beganMillis) {
+        return beganMillis <= forgottenMillis;
+    }
+
+    /** Every lender has its keys back, and the front has the reply. */
     public void forget(long id) {
         settled.remove(id);
+        unheard.remove(id);
+    }
+
+    /** Every lender has its keys back, but the front may still ask. */
+    public void keepReply(long id, long nowMillis) {
+        Outcome outcome = settled.remove(id);
+        if (outcome == null) {
+            return;
+        }
+        unheard.put(id, new Unheard(nowMillis, new Outcome(List.of(), List.of(), outcome.reply)));
+        while (unheard.size() > UNHEARD_MAX || nowMillis - unheard.firstEntry().getValue().sinceMillis > VOID_MILLIS) {
+            forgottenMillis = unheard.pollFirstEntry().getValue().sinceMillis;
+        }
     }
 
     /** Commands whose lenders may not have their keys back yet; not to be changed. */
@@ -202,7 +251,8 @@ public final class Loans {
             out.writeInt(lent.size());
             for (Map.Entry<Long, Loan> one : lent.entrySet()) {
                 out.writeLong(one.getKey());
-                out.writeInt(one.getValue().home);
+                out.writeInt(one.getValue().terms.home);
+                out.writeInt(one.getValue().terms.patienceMillis);
                 write(one.getValue().slots.toByteArray(), out);
             }
             out.writeInt(voids.size());
@@ -215,10 +265,27 @@ public final class Loans {
                 out.writeLong(one.getKey());
                 write(one.getValue(), out);
             }
+            out.writeLong(forgottenMillis);
+            out.writeInt(unheard.size());
+            for (Map.Entry<Long, Unheard> one : unheard.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeLong(one.getValue().sinceMillis);
+                write(one.getValue().outcome, out);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot fail", e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Of {@link #toBytes}, what is the same on all replicas: a reply such as that of OBJECT IDLETIME need not be. */
+    public static byte[] withoutReplies(byte[] saved) {
+        Loans loans = new Loans();
+        loans.restore(saved);
+        Outcome none = new Outcome(List.of(), List.of(), null);
+        loans.settled.replaceAll((_, _) -> none);
+        loans.unheard.replaceAll((_, one) -> new Unheard(one.sinceMillis, none));
+        return loans.toBytes();
     }
 
     private static void write(Outcome outcome, DataOutputStream out) throws IOException {
@@ -252,7 +319,7 @@ public final class Loans {
             passedOver = in.readBoolean();
             for (int i = in.readInt(); i > 0; i--) {
                 long id = in.readLong();
-                Loan loan = new Loan(in.readInt(), BitSet.valueOf(read(in)));
+                Loan loan = new Loan(new Terms(in.readInt(), in.readInt()), BitSet.valueOf(read(in)));
                 lent.put(id, loan);
                 slots.or(loan.slots);
             }
@@ -261,6 +328,10 @@ public final class Loans {
             }
             for (int i = in.readInt(); i > 0; i--) {
                 settled.put(in.readLong(), readOutcome(in));
+            }
+            forgottenMillis = in.readLong();
+            for (int i = in.readInt(); i > 0; i--) {
+                unheard.put(in.readLong(), new Unheard(in.readLong(), readOutcome(in)));
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("no loans", e);

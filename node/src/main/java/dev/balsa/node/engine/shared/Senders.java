@@ -7,7 +7,9 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  *     OPEN id         a link begins; without this its numbers mean nothing
  *     a write         of an open sender runs, and its reply is kept under its number; of any other it does nothing
+ *     HEARD id n      the front has the replies up to this number
  *     RESUME id       the sender has ended, and the answer says which of its numbers have run, with their replies
  *
  * RESUME is an entry like every other. So it is answered by who really leads, what stands before it in the log has
@@ -25,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * Replies are kept in two generations: when the younger one is full, the older one is dropped. A link never has as many
  * unanswered writes as one generation holds; if it has, the outcome of the oldest is unknown. Equal replies of
- * following numbers are kept once: what SET answers takes no room.
+ * following numbers are kept once: what SET answers takes no room. A link that has one write at a time, as each client
+ * that waits has, needs the last reply alone.
  *
  *     keep: O(length); resume: O(kept); a write without a number: one comparison
  */
@@ -39,10 +43,14 @@ public final class Senders {
     /** Who has said nothing for so long will not ask any more. */
     private static final long AGE_MAX_MILLIS = 600_000;
     private static final int LOST = -1;
+    private static final int REUSED_MAX_BYTES = 4 << 10;
+    private static final int ENDED = 1;
+    private static final int SINGLE = 2;
 
     private final LinkedHashMap<Long, Sender> all = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Waiting> waiting = new LinkedHashMap<>();
     private boolean seen;
+    private long sweptMillis;
 
     /** Whose command waits, and its number. */
     private record Waiting(long sender, long number) {}
@@ -73,7 +81,7 @@ public final class Senders {
         }
 
         void clear() {
-            bytes = bytes.length > 2 * GENERATION_BYTES ? new byte[64] : bytes;
+            bytes = bytes.length > REUSED_MAX_BYTES ? new byte[64] : bytes;
             length = 0;
             last = -1;
             commands = 0;
@@ -152,6 +160,7 @@ public final class Senders {
         private final long id;
         private final int protocol;
         private boolean ended;
+        private boolean single;
         private long lastMillis;
         /** What is kept of numbers up to this one is not all that has run. */
         private long forgotten;
@@ -180,15 +189,34 @@ public final class Senders {
          * @param length of the reply; -1: there was no room for it
          */
         public void ran(long number, byte[] reply, int length, long nowMillis) {
-            if (younger.isFull()) {
-                forgotten = Math.max(forgotten, older.highest);
-                Generation dropped = older;
-                older = younger;
-                younger = dropped;
+            if (single) {
+                forgotten = Math.max(forgotten, younger.highest);
                 younger.clear();
+            } else if (younger.isFull()) {
+                dropOlder();
             }
             younger.add(number, reply, length > REPLY_MAX_BYTES ? LOST : length);
             lastMillis = nowMillis;
+        }
+
+        /** It sends a write only when it has the reply of the one before. */
+        public void oneAtATime() {
+            single = true;
+        }
+
+        /** Its front has the replies up to this number. */
+        public void heard(long number) {
+            if (older.highest <= number) {
+                dropOlder();
+            }
+        }
+
+        private void dropOlder() {
+            forgotten = Math.max(forgotten, older.highest);
+            Generation dropped = older;
+            older = younger;
+            younger = dropped;
+            younger.clear();
         }
 
         private int savedBytes() {
@@ -196,7 +224,8 @@ public final class Senders {
         }
 
         private void save(ByteBuffer to) {
-            to.putLong(id).put((byte) protocol).put((byte) (ended ? 1 : 0)).putLong(lastMillis).putLong(forgotten);
+            to.putLong(id).put((byte) protocol).put((byte) ((ended ? ENDED : 0) | (single ? SINGLE : 0)));
+            to.putLong(lastMillis).putLong(forgotten);
             older.save(to);
             younger.save(to);
         }
@@ -204,9 +233,10 @@ public final class Senders {
         private static Sender restored(ByteBuffer from) {
             long id = from.getLong();
             int protocol = from.get();
-            boolean ended = from.get() != 0;
+            int flags = from.get();
             Sender made = new Sender(id, protocol, from.getLong());
-            made.ended = ended;
+            made.ended = (flags & ENDED) != 0;
+            made.single = (flags & SINGLE) != 0;
             made.forgotten = from.getLong();
             made.older = Generation.restored(from);
             made.younger = Generation.restored(from);
@@ -222,12 +252,14 @@ public final class Senders {
     /** A sender begins; false if there was one with this id. */
     public boolean open(long id, int protocol, long nowMillis) {
         seen = true;
-        all.values().removeIf(sender -> sender.lastMillis + AGE_MAX_MILLIS < nowMillis && !isAwaited(sender.id));
+        // Once a second of the log at most: thousands of clients that wait open theirs at once after a failover.
+        if (nowMillis - sweptMillis >= 1_000) {
+            sweptMillis = nowMillis;
+            Set<Long> awaited = new LinkedHashSet<>();
+            waiting.values().forEach(one -> awaited.add(one.sender));
+            all.values().removeIf(one -> one.lastMillis + AGE_MAX_MILLIS < nowMillis && !awaited.contains(one.id));
+        }
         return all.putIfAbsent(id, new Sender(id, protocol, nowMillis)) == null;
-    }
-
-    private boolean isAwaited(long sender) {
-        return !waitersOf(sender).isEmpty();
     }
 
     /** The sender with this id, null if its writes do not count. */
@@ -291,20 +323,32 @@ public final class Senders {
         if (!seen) {
             return new byte[0];
         }
-        long size = Integer.BYTES + 3L * Long.BYTES * waiting.size();
+        long size = Long.BYTES + Integer.BYTES + 3L * Long.BYTES * waiting.size();
         for (Sender sender : all.values()) {
             size += sender.savedBytes();
         }
-        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(size)).putInt(waiting.size());
+        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(size)).putLong(sweptMillis).putInt(waiting.size());
         waiting.forEach((waiter, one) -> to.putLong(waiter).putLong(one.sender).putLong(one.number));
         all.values().forEach(sender -> sender.save(to));
         return to.array();
+    }
+
+    /** Of {@link #toBytes}, what is the same on all replicas: a reply such as that of OBJECT IDLETIME need not be. */
+    public static byte[] withoutReplies(byte[] saved) {
+        Senders senders = new Senders();
+        senders.restore(saved);
+        for (Sender sender : senders.all.values()) {
+            sender.dropOlder();
+            sender.dropOlder();
+        }
+        return senders.toBytes();
     }
 
     /** Takes over what {@link #toBytes} gave. */
     public void restore(byte[] from) {
         seen = true;
         ByteBuffer in = ByteBuffer.wrap(from);
+        sweptMillis = in.getLong();
         for (int left = in.getInt(); left > 0; left--) {
             waiting.put(in.getLong(), new Waiting(in.getLong(), in.getLong()));
         }

@@ -70,6 +70,7 @@ public final class SlotStates {
     private final BitSet left = new BitSet();
     private int[] turns = {};
     private int version;
+    private BitSet visited = new BitSet();
     private boolean ended;
     private @Nullable Departure departure;
     private Listener listener = _ -> {};
@@ -96,7 +97,12 @@ public final class SlotStates {
 
     /** Whether keys of the slot are nobody's business: they are coming, or not the group's any more. */
     public boolean hides(int slot) {
-        return version != 0 && !held.get(slot) && !isLeaving(slot);
+        return version != 0 && !held.get(slot) && !isLeaving(slot) && !visited.get(slot);
+    }
+
+    /** While one command runs, keys that other groups have lent are seen in these slots; no part of the state. */
+    public void visited(BitSet slots) {
+        visited = slots;
     }
 
     /** Whether there may be keys in slots that are hidden. */

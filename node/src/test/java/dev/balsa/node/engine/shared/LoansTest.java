@@ -30,13 +30,13 @@ class LoansTest {
 
     @Test
     void a_slot_is_lent_to_one_command_at_a_time() {
-        assertThat(loans.lend(1, 2, slots(5, 6))).isTrue();
-        assertThat(loans.lend(2, 2, slots(6, 7))).isFalse();
+        assertThat(loans.lend(1, new Loans.Terms(2, 1_000), slots(5, 6))).isTrue();
+        assertThat(loans.lend(2, new Loans.Terms(2, 1_000), slots(6, 7))).isFalse();
         assertThat(loans.isLent(7)).isFalse();
         assertThat(loans.giveBack(1)).isTrue();
         assertThat(loans.giveBack(1)).isFalse();
         assertThat(loans.isEmpty()).isTrue();
-        assertThat(loans.lend(2, 2, slots(6, 7))).isTrue();
+        assertThat(loans.lend(2, new Loans.Terms(2, 1_000), slots(6, 7))).isTrue();
     }
 
     @Test
@@ -63,7 +63,7 @@ class LoansTest {
     @Test
     void everything_is_in_a_snapshot() {
         assertThat(loans.toBytes()).isEmpty();
-        assertThat(loans.lend(1, 2, slots(5))).isTrue();
+        assertThat(loans.lend(1, new Loans.Terms(2, 1_000), slots(5))).isTrue();
         assertThat(loans.outcome(3, NOW)).isNull();
         loans.settle(4, outcome("$1\r\na\r\n"));
         loans.passOver(true);
@@ -71,7 +71,7 @@ class LoansTest {
         restored.restore(loans.toBytes());
         assertThat(restored.toBytes()).isEqualTo(loans.toBytes());
         assertThat(restored.isLent(5)).isTrue();
-        assertThat(restored.homes()).containsEntry(1L, 2);
+        assertThat(restored.borrowers()).containsEntry(1L, new Loans.Terms(2, 1_000));
         assertThat(restored.maySettle(3, NOW, NOW)).isFalse();
         assertThat(restored.settled()).containsOnlyKeys(4L);
         assertThat(restored.takePassedOver()).isTrue();

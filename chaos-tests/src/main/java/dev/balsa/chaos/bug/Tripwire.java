@@ -1,0 +1,50 @@
+package dev.balsa.chaos.bug;
+
+import java.io.File;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Has a process stand still at a step of a command over several groups, so that a fault can hit it right there. The
+ * harness lays a file named after the step; the first process that comes by renames it to its own id, and waits until
+ * the file is gone.
+ */
+public final class Tripwire {
+    /** The name of the agent that has nodes and proxies look for such files. */
+    public static final String AGENT = "tripwire";
+    /** The system property that says in which directory. */
+    public static final String DIRECTORY = "balsa.chaos.tripwires";
+    /** Before the id of the process that stands still. */
+    public static final String HIT = "hit-";
+    private static final String FRONT = "dev/balsa/proxy/route/BorrowedKeys";
+    private static final String GROUP = "dev/balsa/node/command/server/LoanCommands";
+
+    /** Where a process can be stopped: at the beginning of a method. */
+    public enum Step {
+        LENDER_AT_LEND(GROUP, "lend"),
+        FRONT_BEFORE_SETTLE(FRONT, "settle"),
+        HOME_AT_SETTLE(GROUP, "settle"),
+        FRONT_BEFORE_RETURN(FRONT, "done"),
+        LENDER_AT_RETURN(GROUP, "giveBack");
+
+        final String type;
+        final String method;
+
+        Step(String type, String method) {
+            this.type = type;
+            this.method = method;
+        }
+    }
+
+    private Tripwire() {}
+
+    /** Called by the changed classes. */
+    public static void pass(String step) {
+        File laid = new File(System.getProperty(DIRECTORY), step);
+        File hit = new File(laid.getParentFile(), HIT + ProcessHandle.current().pid());
+        boolean first = laid.exists() && laid.renameTo(hit);
+        while (first && hit.exists()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.balsa.proxy.route;
+
+import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.route.GroupStep.Client;
+import dev.balsa.proxy.route.WideCommand.Step;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Finds the keys that a command needs beside those it names: where the patterns of SORT lead. The group that runs it
+ * sees whether the elements are still those. Used once, on an event loop.
+ */
+final class SortedKeys {
+    /** What a key is taken to cost on its way, of {@code loan-max-bytes}. */
+    private static final int KEY_BYTES = 128;
+
+    private final Router router;
+    private final Client client;
+    private final ArrayDeque<Source> sources = new ArrayDeque<>();
+    private final List<byte[]> keys;
+    private final Consumer<List<byte[]>> then;
+    private final Consumer<String> failed;
+    private long bytes;
+
+    /** A key whose elements a SORT may meet. */
+    private record Source(Step sort, ByteBuffer key) {}
+
+    /** @param then called with all keys; else {@code failed}, with an error line */
+    SortedKeys(Router router, Client client, WideCommand command, Consumer<List<byte[]>> then,
+            Consumer<String> failed) {
+        this.router = router;
+        this.client = client;
+        this.keys = new ArrayList<>(command.keys());
+        this.then = then;
+        this.failed = failed;
+        List<Step> steps = command.steps();
+        for (int i = 0; i < steps.size() && room() >= 0; i++) {
+            if (SortPatterns.hasAny(steps.get(i))) {
+                addSources(steps.get(i), steps.subList(0, i));
+            }
+        }
+    }
+
+    /** A transaction may fill the key before it sorts: from other keys, or with words of its own. */
+    private void addSources(Step sort, List<Step> before) {
+        Set<byte[]> filled = new TreeSet<>(Arrays::compare);
+        filled.add(sort.args().copy(1));
+        for (Step step : before.reversed()) {
+            List<byte[]> named = new ArrayList<>();
+            new KeyNames().addTo(named, step.entry(), step.args());
+            if (step.entry().writes() && named.stream().anyMatch(filled::contains)) {
+                filled.addAll(named);
+                add(sort, RequestBytes.words(step.args()));
+            }
+        }
+        filled.forEach(key -> sources.add(new Source(sort, ByteBuffer.wrap(key))));
+    }
+
+    private void add(Step sort, List<byte[]> elements) {
+        for (int i = 0; i < elements.size() && room() >= 0; i++) {
+            for (byte[] key : SortPatterns.keys(sort.args(), elements.get(i))) {
+                keys.add(key);
+                bytes += KEY_BYTES + key.length;
+            }
+        }
+    }
+
+    private long room() {
+        return router.limits().loanMaxBytes() - bytes;
+    }
+
+    void start() {
+        Source source = sources.poll();
+        if (room() < 0) {
+            failed.accept("ERR the patterns of SORT lead to more keys of several groups than loan-max-bytes allows:"
+                    + " give them the hash tag of the sorted key");
+        } else if (source == null) {
+            then.accept(keys);
+        } else {
+            byte[] key = source.key.array();
+            GroupStep.ask(router, client.in(source.sort.database()), router.slots().groupOf(key),
+                    RequestBytes.words("SORT_RO", key, "BY", "nosort", "LIMIT", 0, room() / KEY_BYTES + 1),
+                    reply -> take(source.sort, reply));
+        }
+    }
+
+    private void take(Step sort, byte[] reply) {
+        if (reply[0] != '-') {
+            add(sort, ReplyBytes.bulks(reply, 0));
+        } else if (!ReplyBytes.errorLine(reply).startsWith("WRONGTYPE")) {
+            failed.accept(ReplyBytes.errorLine(reply));
+            return;
+        }
+        client.loop().execute(this::start);
+    }
+}
