@@ -36,6 +36,7 @@ examples:
   bench --scenario b --groups 9 --against-groups 1   what several groups cost
   bench --redis ~/valkey/src/valkey-server   beside Valkey
   bench --against ../before/balsa        this build beside another one
+  bench --against ./balsa --set 'feed-max-bytes 64mb'   what a directive costs
   bench --commands transaction --pipelines 1   WATCH, then MULTI, five SET, EXEC
   bench --memory --keys 1000000          bytes per key instead of speed
   bench --large --keys 10000000          many keys, huge values, a restart with them
@@ -95,6 +96,8 @@ def arguments():
                         help="put another build of Balsa in Redis' place, by its launcher: what a change costs or gains")
     parser.add_argument("--against-groups", type=int, metavar="N",
                         help="put a cluster with N groups in Redis' place (scenario b): what more groups cost or gain")
+    parser.add_argument("--set", action="append", default=[], metavar="'NAME VALUE'",
+                        help="a directive for Balsa, by CONFIG SET; with --against and the same build: what it costs")
     parser.add_argument("--self-test", action="store_true",
                         help="put a second redis-server in Balsa's place: ratios should be near 1.00")
     given = parser.parse_args()

@@ -9,7 +9,7 @@ from contextlib import ExitStack
 
 from harness import transactions
 from harness.resp import Client
-from harness.targets import BalsaCluster, BalsaServer, RedisTarget
+from harness.targets import BalsaCluster, BalsaServer, RedisTarget, Target
 
 RUN_SECONDS_MAX = 900
 WARM_UP_COMMANDS = 500_000
@@ -30,6 +30,7 @@ def run(given, directory, out):
             where = directory / scenario
             redis = stack.enter_context(first_side(given, where, scenario))
             balsa = stack.enter_context(other_side(given, where, scenario))
+            configure(balsa, given.set)
             ways = {scenario + way: port for way, port in balsa.ways().items()}
             # Transactions write keys of their own.
             for target in () if given.commands == ["transaction"] else (redis, balsa):
@@ -41,6 +42,13 @@ def run(given, directory, out):
                 for pipeline in given.pipelines:
                     rows += point(given, redis, balsa, ways, command, pipeline, out)
     return rows
+
+
+def configure(target: Target, lines: list[str]) -> None:
+    """A front passes CONFIG SET on to every node."""
+    with Client(list(target.ways().values())[-1]()) as client:
+        for line in lines:
+            client.call("CONFIG", "SET", *line.split(maxsplit=1))
 
 
 def first_side(given, where, scenario):

@@ -6,6 +6,7 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.route.SlowLogs;
 import dev.balsa.proxy.upstream.AtNodes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,6 +58,9 @@ final class ProxyAdmin implements Backend {
             case "config|set" -> answer(request, own.set(kept, args -> all(request, args)));
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));
             case "bgsave", "save", "bgrewriteaof", "slowlog|reset" -> answer(request, all(request, kept));
+            case "slowlog|get", "slowlog|len" -> answer(request, slowLogs(request, kept));
+            // Clients do not write to who calls itself a replica.
+            case "role", "info" -> answer(request, ofLeader(request, kept));
             case "config|resetstat" -> {
                 resetStats.run();
                 answer(request, all(request, kept));
@@ -112,6 +116,23 @@ final class ProxyAdmin implements Backend {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         toOne(request, args, topology.addresses(), 0, reply);
         return reply;
+    }
+
+    /** The reply of who leads the first slot, else of any node. */
+    private CompletableFuture<byte[]> ofLeader(Request request, Args args) {
+        String leader = topology.leaderAddress(topology.slots().groupOf(0));
+        return leader.isEmpty() ? one(request, args)
+                : command(request, leader, args).exceptionallyCompose(_ -> one(request, args));
+    }
+
+    /** Commands run where their groups are led, so each node that answers has its part. */
+    private CompletableFuture<byte[]> slowLogs(Request request, Args args) {
+        List<CompletableFuture<byte[]>> answers = topology.addresses().stream()
+                .map(node -> command(request, node, args).exceptionally(_ -> errorReply(DOWN))).toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)).thenCompose(_ -> {
+            List<byte[]> logs = answers.stream().map(CompletableFuture::join).filter(log -> log[0] != '-').toList();
+            return logs.isEmpty() ? one(request, args) : CompletableFuture.completedFuture(SlowLogs.merge(args, logs));
+        });
     }
 
     private void toOne(Request request, Args args, List<String> nodes, int tried, CompletableFuture<byte[]> reply) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +39,7 @@ final class Topology implements ClusterView, LeaderSource {
     private static final int REFRESH_MILLIS = 1_000;
     /** While a leader is wanted, so often is asked. */
     private static final int HURRY_MILLIS = 25;
+    private static final int PLACING_MILLIS = 2;
     private static final int ASK_TIMEOUT_MILLIS = 1_000;
     private static final int ASKED_MAX = 9;
 
@@ -45,14 +47,17 @@ final class Topology implements ClusterView, LeaderSource {
     private final EventLoop loop;
     private final Upstreams upstreams;
     private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean placing = new AtomicBoolean();
     private volatile @Nullable Future<?> refreshing;
     private volatile boolean stopped;
     private volatile Known known = new Known(ClusterMap.EMPTY);
 
-    /** A map and who leads its groups; the leaders change, the rest does not. */
+    /** A map and who leads its groups; leaders and slots change, the rest does not. */
     private final class Known {
         final ClusterMap map;
-        final SlotMap slots;
+        /** Ahead of the map while slots move. */
+        volatile SlotMap slots;
+        ClusterMap placed;
         final AtomicReferenceArray<String> leaders;
         /** Who the log says leads, which does not repeat itself while nodes name one that is down. */
         final AtomicReferenceArray<String> logged;
@@ -61,6 +66,7 @@ final class Topology implements ClusterView, LeaderSource {
         Known(ClusterMap map) {
             this.map = map;
             slots = new SlotMap(map);
+            placed = map;
             int ids = 0;
             for (ClusterMap.Group group : map.groups()) {
                 ids = Math.max(ids, group.id() + 1);
@@ -172,7 +178,11 @@ final class Topology implements ClusterView, LeaderSource {
                     if (map.epoch() > known.map.epoch() || (known.map.groups().isEmpty() && !map.groups().isEmpty())) {
                         log.info("cluster map {}: {} nodes, {} groups", map.epoch(), map.nodes().size(),
                                 map.groups().size());
-                        known = new Known(map);
+                        Known before = known;
+                        Known next = new Known(map);
+                        map.groups().stream().map(ClusterMap.Group::id).filter(before::has)
+                                .forEach(group -> next.leaders.set(group, before.leaders.get(group)));
+                        known = next;
                     }
                 }
             }
@@ -214,6 +224,11 @@ final class Topology implements ClusterView, LeaderSource {
                 if (!leader.isEmpty()) {
                     lead(now, group.id(), leader);
                 }
+            } else if (now.leaders.get(group.id()).isEmpty() && !group.members().isEmpty()) {
+                // CLUSTER SLOTS does not name it before its first slots are in the map; any member says who leads.
+                List<String> members = group.members();
+                ClusterMap.Node any = now.map.node(members.get(ThreadLocalRandom.current().nextInt(members.size())));
+                now.leaders.set(group.id(), any == null ? "" : any.clusterAddress());
             }
         }
     }
@@ -223,6 +238,31 @@ final class Topology implements ClusterView, LeaderSource {
         if (!address.equals(now.logged.getAndSet(group, address))) {
             log.info("group {} is led at {}", group, address);
         }
+    }
+
+    @Override
+    public void slotsDiffer(String address) {
+        if (!stopped && placing.compareAndSet(false, true)) {
+            var _ = ask(address, Args.of("BALSA", "MAP", "NOW")).thenCompose(this::place).whenComplete((_, _) -> {
+                var _ = loop.schedule(() -> placing.set(false), PLACING_MILLIS, TimeUnit.MILLISECONDS);
+            });
+        }
+    }
+
+    /** Takes where a node says that the slots are; one of an older version answers with an error. */
+    private synchronized CompletableFuture<Void> place(byte[] reply) {
+        Known now = known;
+        if (RespReply.parse(reply) instanceof RespReply.Bulk bulk) {
+            ClusterMap placed = ClusterMapCodec.decode(bulk.bytes());
+            if (placed.epoch() > now.map.epoch()) {
+                return refresh();
+            }
+            if (placed.epoch() == now.map.epoch() && !placed.groups().equals(now.placed.groups())) {
+                now.placed = placed;
+                now.slots = new SlotMap(placed);
+            }
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

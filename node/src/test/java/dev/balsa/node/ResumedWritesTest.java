@@ -123,6 +123,20 @@ class ResumedWritesTest {
         }
     }
 
+    @Test
+    void a_proxy_is_a_master_and_has_the_slow_commands_of_all_nodes() throws Exception {
+        startThree();
+        try (Proxy proxy = proxy(); RawClient client = client(proxy.port())) {
+            assertThat(client.call("SET a 1")).isEqualTo("+OK");
+            await().atMost(PATIENCE).until(() -> leader() != 0 || !handsOver(0));
+            assertThat(client.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo("+OK");
+            assertThat(client.call("SET slow 1")).isEqualTo("+OK");
+            assertThat(client.call("SLOWLOG GET -1")).contains("$3 SET $4 slow");
+            assertThat(client.call("SLOWLOG GET 1")).startsWith("*1 *6 ");
+            assertThat(client.call("ROLE")).contains("master");
+        }
+    }
+
     /** Asks it once more: a node may have been too busy to take over. Always true. */
     private boolean handsOver(int node) throws IOException {
         try (RawClient other = client(clusterPorts.get(node))) {

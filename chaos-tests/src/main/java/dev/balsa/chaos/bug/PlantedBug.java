@@ -107,7 +107,7 @@ public final class PlantedBug {
     }
 
     private static byte[] rewrite(byte[] bytes, ClassTransform change) {
-        ClassFile format = ClassFile.of();
+        ClassFile format = ClassFile.of(ClassFile.DebugElementsOption.DROP_DEBUG);
         return format.transformClass(format.parse(bytes), change);
     }
 

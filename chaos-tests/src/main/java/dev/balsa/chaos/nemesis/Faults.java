@@ -57,6 +57,7 @@ public final class Faults {
                         Need.TRIPWIRES, new AtLoanStep(true)),
                 new Fault("loan-pause", "front, lender or home stands still at such a step", Need.TRIPWIRES,
                         new AtLoanStep(false)),
+                new Fault("move-slots", "up to a third of the slots move to one group", Need.NOTHING, new MovedSlots()),
                 new Fault("cut", "all connections of clients break, whatever is on its way", Need.NOTHING,
                         new CutConnections(false)),
                 new Fault("half-command", "each client sends a part of its next command and hangs up", Need.NOTHING,

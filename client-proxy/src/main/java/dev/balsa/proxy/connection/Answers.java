@@ -21,7 +21,6 @@ import dev.balsa.proxy.front.Rejections;
 import dev.balsa.proxy.front.Waiting;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
-import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -309,8 +308,7 @@ final class Answers implements Outbox {
     @Override
     public void refused(Pending pending, Refusal why, Args args) {
         boolean alone = pending == exclusive;
-        if (why instanceof Refusal.Moving moving && client.session().isFront() && !client.closed()
-                && (pending.sender() != 0 || router.isServedBy(pending.group(), moving))) {
+        if (why instanceof Refusal.Moving moving && client.session().isFront() && !client.closed()) {
             // Other clients of that front must not wait with this one.
             router.fail(pending, moving.line());
             return;

@@ -178,6 +178,10 @@ final class Execution implements Requests {
 
     private boolean byGroup(CommandEntry entry, Args args) {
         int group = router.groupOf(entry, args);
+        if (session.isFront() && session.mode() == Mode.CLUSTER && router.hasMoved(group)) {
+            answerError(entry, new Refusal.Moving(router.slot()).line());
+            return true;
+        }
         if (group < 0) {
             return group == Router.SEVERAL && entry.runsScript() && router.spansGroups() ? wideScript(entry, args)
                     : wide(entry, args, group);

@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.front.Rejections;
 import dev.balsa.proxy.front.Session;
 import dev.balsa.proxy.route.Pending;
@@ -25,6 +26,7 @@ public final class Submissions implements Split.Owner {
     private final ReplyRing ring;
     private final GroupOrder order = new GroupOrder();
     private int refused;
+    private SlotMap routedBy;
     /** A refused request that has keys of several groups by now: nothing may overtake it. */
     private @Nullable Pending wide;
     private boolean retryScheduled;
@@ -36,6 +38,7 @@ public final class Submissions implements Split.Owner {
         this.session = session;
         this.loop = loop;
         this.ring = ring;
+        this.routedBy = router.slots();
     }
 
     /** Whether requests wait to be submitted again; until then no others may be. */
@@ -45,13 +48,17 @@ public final class Submissions implements Split.Owner {
 
     /** Whether the command must wait until others of this connection are answered. */
     public boolean mustWait(CommandEntry entry, int group) {
-        return order.mustWait(entry, group);
+        if (order.inFlight() == 0) {
+            routedBy = router.slots();
+        }
+        // At the new group of its slot it would overtake what the old one is about to refuse.
+        return routedBy != router.slots() || order.mustWait(entry, group);
     }
 
     /** As {@link #mustWait(CommandEntry, int)}, for every part. */
     public boolean mustWait(CommandEntry entry, Split split) {
         for (int i = 0; i < split.size(); i++) {
-            if (order.mustWait(entry, split.group(i))) {
+            if (mustWait(entry, split.group(i))) {
                 return true;
             }
         }
@@ -182,7 +189,7 @@ public final class Submissions implements Split.Owner {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
         boolean mayBeWide = why instanceof Refusal.Moving && pending.entry().singleKeyAt() == 0;
-        if (!late && (order.mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
+        if (!late && (mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
         // Whatever has overtaken it in its group had other keys: its slot refuses all.

@@ -4,6 +4,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.RequestBytes;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -36,7 +37,7 @@ final class ClusterScan {
     }
 
     void start() {
-        goOn(Math.max(0, number(args, 1, 0)), true);
+        goOn(number(args, 1, 0), true);
     }
 
     /** Asks whoever has the slots from this cursor on, or answers if nobody has any. */
@@ -92,7 +93,7 @@ final class ClusterScan {
         new GroupRequests(router, whole) {
             @Override
             int groupAnew(Pending part) {
-                return router.slots().groupOf(slotOf(Math.max(0, number(request, 1, 0))));
+                return router.slots().groupOf(slotOf(number(request, 1, 0)));
             }
 
             @Override
@@ -142,11 +143,11 @@ final class ClusterScan {
 
     /** {@code otherwise} for what is no number: the group that gets it complains. */
     private static long number(Args args, int i, long otherwise) {
-        if (i >= args.count() || args.length(i) > 18) {
+        if (i >= args.count() || args.length(i) > 21) {
             return otherwise;
         }
         try {
-            return Long.parseLong(args.text(i));
+            return new BigInteger(args.text(i)).longValue(); // As C reads a cursor: -1 is the highest.
         } catch (NumberFormatException _) {
             return otherwise;
         }

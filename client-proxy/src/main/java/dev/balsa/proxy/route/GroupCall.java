@@ -2,6 +2,8 @@ package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
@@ -9,6 +11,8 @@ import java.util.function.Consumer;
  * the other's answer. Owned by an event loop.
  */
 public final class GroupCall extends GroupRequests {
+    private static final byte[] NO_ELEMENTS = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
+
     private final Consumer<byte[]> replied;
 
     private GroupCall(Router router, Pending whole, Consumer<byte[]> replied) {
@@ -16,10 +20,19 @@ public final class GroupCall extends GroupRequests {
         this.replied = replied;
     }
 
-    /** Sends it; {@code replied} is called with the reply, which is no error. */
+    /** Sends it; {@code replied} is called with the reply, which is no error; an empty array: its keys have moved. */
     public static void send(Router router, Pending whole, int group, CommandEntry entry, Args args,
             Consumer<byte[]> replied) {
         new GroupCall(router, whole, replied).submit(entry, new int[] {group}, new Args[] {args});
+    }
+
+    @Override
+    public void refused(Pending part, Request.Refusal refusal, Args args) {
+        if (refusal instanceof Request.Refusal.Moving) {
+            part.reply(NO_ELEMENTS, 0, NO_ELEMENTS.length);
+        } else {
+            super.refused(part, refusal, args);
+        }
     }
 
     @Override

@@ -89,7 +89,7 @@ abstract class GroupRequests implements ReplySink {
     }
 
     @Override
-    public final void refused(Pending part, Refusal refusal, Args args) {
+    public void refused(Pending part, Refusal refusal, Args args) {
         long delay = refusal instanceof Refusal.Unavailable ? -1 : router.retry().delayMillis(part, refusal);
         if (delay < 0) {
             router.fail(part, Retry.errorLine(refusal));

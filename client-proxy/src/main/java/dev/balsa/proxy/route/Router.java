@@ -80,7 +80,8 @@ public final class Router {
         return commands.get();
     }
 
-    SlotMap slots() {
+    /** Which group has which slots; another object whenever that has changed. */
+    public SlotMap slots() {
         return view.slots();
     }
 
@@ -354,9 +355,12 @@ public final class Router {
         return true;
     }
 
-    /** Whether a group that a slot is about to leave is still the one to ask, as far as is known. */
-    public boolean isServedBy(int group, Refusal.Moving moving) {
-        return view.slots().groupOf(moving.slot()) == group;
+    /**
+     * Whether a front that sent the command of the last {@link #groupOf} goes by slots that have moved. It is told so:
+     * two nodes that passed requests on to each other would wait for each other's replies for ever.
+     */
+    public boolean hasMoved(int group) {
+        return group == SEVERAL || slot != SlotMap.NONE && passesOn(slot) && !view.leadsHere(group);
     }
 
     private boolean passesOn(int of) {

@@ -3,7 +3,6 @@ package dev.balsa.proxy.route;
 import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.route.GroupStep.Client;
 import dev.balsa.proxy.route.WideCommand.Step;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +28,8 @@ final class SortedKeys {
     private long bytes;
 
     /** A key whose elements a SORT may meet. */
-    private record Source(Step sort, ByteBuffer key) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Source(Step sort, byte[] key) {}
 
     /** @param then called with all keys; else {@code failed}, with an error line */
     SortedKeys(Router router, Client client, WideCommand command, Consumer<List<byte[]>> then,
@@ -59,7 +59,7 @@ final class SortedKeys {
                 add(sort, RequestBytes.words(step.args()));
             }
         }
-        filled.forEach(key -> sources.add(new Source(sort, ByteBuffer.wrap(key))));
+        filled.forEach(key -> sources.add(new Source(sort, key)));
     }
 
     private void add(Step sort, List<byte[]> elements) {
@@ -83,7 +83,7 @@ final class SortedKeys {
         } else if (source == null) {
             then.accept(keys);
         } else {
-            byte[] key = source.key.array();
+            byte[] key = source.key;
             GroupStep.ask(router, client.in(source.sort.database()), router.slots().groupOf(key),
                     RequestBytes.words("SORT_RO", key, "BY", "nosort", "LIMIT", 0, room() / KEY_BYTES + 1),
                     reply -> take(source.sort, reply));

@@ -456,7 +456,8 @@ public final class Transactions implements ReplySink {
                     : apart && !router.spansGroups() ? Router.CROSSSLOT : "ERR too many keys are watched");
             return true;
         }
-        if (found < 0) {
+        if (found < 0 || args.count() > 2 && router.spansGroups()) {
+            // Slots may move meanwhile, and take some of the keys along.
             awaited = Awaited.WATCHED;
             watched.askEach(router, requests.exec(entry, this), client.front().commands(), router.parts(args));
             return true;

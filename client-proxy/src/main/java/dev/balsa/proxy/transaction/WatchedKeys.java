@@ -27,7 +27,7 @@ final class WatchedKeys {
     private final List<Mark> marks = new ArrayList<>();
     private List<Mark> asked = List.of();
 
-    /** A key with the id of its mark; 0: it has none yet. */
+    /** A key with the id of its mark; 0: it has none, as when its slot was moving, and counts as changed. */
     private static final class Mark {
         private final int group;
         private final int database;
@@ -118,7 +118,8 @@ final class WatchedKeys {
     void marked(String[] lines) {
         for (int i = 0; i < asked.size(); i++) {
             Mark one = asked.get(i);
-            marks.add(new Mark(one.group, one.database, one.key, Long.parseLong(lines[i + 1].substring(1))));
+            long id = i + 1 < lines.length ? Long.parseLong(lines[i + 1].substring(1)) : 0;
+            marks.add(new Mark(one.group, one.database, one.key, id));
         }
         asked = List.of();
     }

@@ -13,6 +13,9 @@ public interface LeaderSource {
     /** A node answered MOVED: {@code address} leads the group, it says. */
     void moved(int group, String address);
 
+    /** The node at {@code address} may know of slots that have moved. */
+    default void slotsDiffer(String address) {}
+
     /** The node at {@code address}, taken for the group's leader, cannot be reached or leads it no more. */
     void suspect(int group, String address);
 }

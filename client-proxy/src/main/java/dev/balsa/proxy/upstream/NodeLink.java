@@ -225,8 +225,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public boolean isSharable() {
-        // One handler for one connection after another, never for two at once.
-        return true;
+        return true; // One handler for one connection after another, never for two at once.
     }
 
     @Override
@@ -432,6 +431,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** What an error reply of a node means for the request, or null: it is the client's answer. */
     private @Nullable Refusal refusal(int group, String line) {
+        Refusal moving = Refusal.Moving.of(line);
+        if (moving != null || line.startsWith("MOVED ")) {
+            leaders.slotsDiffer(key.address());
+        }
         if (line.startsWith("MOVED ")) {
             String address = line.substring(line.lastIndexOf(' ') + 1);
             leaders.moved(group, address);
@@ -442,7 +445,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             leaders.suspect(group, key.address());
             return new Refusal.NotLeader("");
         }
-        Refusal moving = Refusal.Moving.of(line);
         return moving != null || !line.startsWith("TRYAGAIN ") ? moving
                 : new Refusal.Busy(line.substring("TRYAGAIN ".length()));
     }

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 final class PieceWriter {
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final int LARGE_BYTES = 8 << 20;
+    /** The JDK copies each write off the heap; for a longer one that is fresh memory every time. */
+    private static final int WRITE_BYTES = 64 << 10;
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final String stream;
@@ -68,7 +70,11 @@ final class PieceWriter {
     long put(Store store) throws IOException {
         if (end > 0) {
             LogPiece piece = new LogPiece(stream, from, from + end, moment);
-            store.put(piece.name(), into -> into.write(bytes, 0, end));
+            store.put(piece.name(), into -> {
+                for (int at = 0; at < end; at += WRITE_BYTES) {
+                    into.write(bytes, at, Math.min(WRITE_BYTES, end - at));
+                }
+            });
             System.arraycopy(bytes, end, bytes, 0, filled - end);
             from += end;
             filled -= end;

@@ -5,6 +5,9 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Which group has which slots. The map says what clients are told, and follows when slots have arrived; the replicas
@@ -36,6 +39,20 @@ public final class SlotOwners {
     /** As it is, as far as is known here. */
     public SlotMap actual() {
         return actual;
+    }
+
+    /** A map with each slot where it is, as far as the map has that group. */
+    public ClusterMap inPlace(ClusterMap map) {
+        SlotMap now = actual;
+        Map<Integer, BitSet> held = new HashMap<>();
+        map.groups().forEach(group -> held.put(group.id(), new BitSet()));
+        for (ClusterMap.Group group : map.groups()) {
+            BitSet own = Objects.requireNonNull(held.get(group.id()));
+            group.slotSet().stream().forEach(slot -> held.getOrDefault(now.groupOf(slot), own).set(slot));
+        }
+        return new ClusterMap(map.epoch(), map.nodes(), map.groups().stream().map(group -> new ClusterMap.Group(
+                group.id(), ClusterMap.ranges(Objects.requireNonNull(held.get(group.id()))), group.members()))
+                .toList());
     }
 
     /** A replica of the group says which slots that has. */

@@ -12,6 +12,7 @@ import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,10 +112,10 @@ final class GroupFeed extends EffectOutput implements Onlooker {
         told();
         RespDecoder decoder = new RespDecoder(ANY_SIZE);
         Args command = new Args();
-        for (Entry entry : entries) {
-            if (entry.index < index || entry.index == index && number == Long.MAX_VALUE) {
-                continue;
-            }
+        // Who keeps up is near the end.
+        List<Entry> unread = entries.reversed().stream()
+                .takeWhile(entry -> entry.index > index || entry.index == index && number != Long.MAX_VALUE).toList();
+        for (Entry entry : unread.reversed()) {
             if (!reader.entry(entry.index)) {
                 return;
             }

@@ -20,11 +20,22 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     List<AdminRow> table() {
         return List.of(
-                new AdminRow("balsa|map", call -> call.reply().bulk(ClusterMapCodec.encode(node.map()))),
+                new AdminRow("balsa|map", this::map),
                 new AdminRow("balsa|status", this::status),
                 new AdminRow("balsa|digest", this::digest),
                 new AdminRow("balsa|users", this::users),
                 new AdminRow("balsa|help", BalsaCommands::help));
+    }
+
+    // BALSA MAP [NOW]: as clients are told, or with the slots where they are by now.
+    private void map(AdminCall call) {
+        if (call.args().count() == 2) {
+            call.reply().bulk(ClusterMapCodec.encode(node.map()));
+        } else if (call.args().count() == 3 && call.args().is(2, "NOW")) {
+            call.reply().bulk(ClusterMapCodec.encode(node.leaders().owners().inPlace(node.map())));
+        } else {
+            call.syntaxError();
+        }
     }
 
     // BALSA USERS [version]: the version of the users here; unless it is that one, names and rules follow.

@@ -176,7 +176,7 @@ public final class ServerCommands {
                     ScriptCommands.FULL, UserCommands.GETUSERS, elsewhere("group", -4, NOSCRIPT, NO_MULTI).of("server")
                             .doc("7.2.0", "that of the command", "Runs a command without keys in one group led here."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("7.2.0", "O(1)", "Lists the subcommands."),
-                    FollowingCommands.HOLD, elsewhere("map", 2, NOSCRIPT, LOADING, STALE).of("server")
+                    FollowingCommands.HOLD, elsewhere("map", -2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
                     ScriptCommands.KEEP, StopLeaseCommand.LEASE, LoanCommands.LEND, LoanCommands.OUTCOME,
                     LoanCommands.PEEK, LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
