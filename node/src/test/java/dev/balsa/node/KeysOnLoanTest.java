@@ -5,12 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.Proxy;
+import dev.balsa.proxy.ProxyConfig;
+import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +166,42 @@ class KeysOnLoanTest {
         assertThat(client.call("MGET {b}new " + lent + " " + own)).isEqualTo("*3 $1 1 $1 1 $1 2");
         assertThat(transaction("FLUSHALL", "SET {b}last 1")).isEqualTo("*2 +OK +OK");
         assertThat(client.call("KEYS *")).isEqualTo("*1 $7 {b}last");
+    }
+
+    @Test
+    void a_proxy_finds_slots_that_have_moved_before_the_map_says_so() throws Exception {
+        EventLoopGroup loops = RespServer.newLoops(1);
+        List<String> options = List.of("--seeds", "127.0.0.1:" + clusterPort, "--bind", "127.0.0.1", "--port", "0");
+        try (Proxy proxy = Proxy.start(ProxyConfig.read(options), loops, () -> {})) {
+            client.close();
+            client = client(proxy.port());
+            assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
+            // While something else is arriving in a group, the map stays as it is.
+            assertThat(front.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":8192");
+            assertThat(front.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
+            await().atMost(PATIENCE).until(() -> front.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
+            assertThat(transaction("INCR b", "INCR c")).isEqualTo("*2 :2 :3");
+            assertThat(transaction("DEL " + lent, "INCR c", "DBSIZE", "KEYS c")).isEqualTo("*4 :1 :4 :3 *1 $1 c");
+        } finally {
+            var _ = loops.shutdownGracefully();
+        }
+    }
+
+    @Test
+    void what_could_be_split_is_one_command_if_that_is_wanted() throws IOException {
+        assertThat(client.call("CONFIG SET several-groups atomic")).isEqualTo("+OK");
+        patienceMillis = 60_000;
+        assertThat(lend(1)).startsWith("*4");
+        client.send("DEL", own, lent);
+        try (RawClient other = client(node.port())) {
+            await().atMost(PATIENCE).until(() -> other.call("CLIENT LIST").contains("cmd=del"));
+            assertThat(other.call("INCR " + own)).isEqualTo(":3");
+        }
+        assertThat(front.call("BALSA GROUP 0 BALSA RETURN 1")).isEqualTo(":1");
+        assertThat(client.reply()).isEqualTo(":2");
+        assertThat(client.call("MSET a 1 b 1")).isEqualTo("+OK");
+        assertThat(client.call("FLUSHDB")).isEqualTo("+OK");
+        assertThat(client.call("MGET a b")).isEqualTo("*2 $-1 $-1");
     }
 
     @Test

@@ -124,6 +124,23 @@ class ResumedWritesTest {
     }
 
     @Test
+    void clients_that_wait_at_a_leader_wait_on_when_it_hands_over() throws Exception {
+        startThree();
+        int leads = leader();
+        int port = nodes.get(leads).port();
+        try (RawClient client = client(port); RawClient popping = client(port); RawClient reading = client(port)) {
+            popping.send("BLPOP", "list", "0");
+            reading.send("XREAD", "BLOCK", "0", "STREAMS", "stream", "$");
+            await().atMost(PATIENCE).until(() -> client.call("INFO clients").contains("blocked_clients:2"));
+            await().atMost(PATIENCE).until(() -> leader() != leads || !handsOver(leads));
+            assertThat(client.call("RPUSH list a")).isEqualTo(":1");
+            assertThat(client.call("XADD stream 1-1 f v")).isEqualTo("$3 1-1");
+            assertThat(popping.reply()).isEqualTo("*2 $4 list $1 a");
+            assertThat(reading.reply()).isEqualTo("*1 *2 $6 stream *1 *2 $3 1-1 *2 $1 f $1 v");
+        }
+    }
+
+    @Test
     void a_proxy_is_a_master_and_has_the_slow_commands_of_all_nodes() throws Exception {
         startThree();
         try (Proxy proxy = proxy(); RawClient client = client(proxy.port())) {
@@ -133,7 +150,7 @@ class ResumedWritesTest {
             assertThat(client.call("SET slow 1")).isEqualTo("+OK");
             assertThat(client.call("SLOWLOG GET -1")).contains("$3 SET $4 slow");
             assertThat(client.call("SLOWLOG GET 1")).startsWith("*1 *6 ");
-            assertThat(client.call("ROLE")).contains("master");
+            await().atMost(PATIENCE).until(() -> client.call("ROLE").contains("master"));
         }
     }
 

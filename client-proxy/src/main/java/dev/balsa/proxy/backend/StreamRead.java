@@ -1,5 +1,6 @@
 package dev.balsa.proxy.backend;
 
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import java.util.stream.IntStream;
 
@@ -22,6 +23,11 @@ public record StreamRead(int keysAt, int streams, long blockMillis) {
         }
         int behind = Math.max(0, args.count() - i - 1);
         return new StreamRead(i + 1, behind % 2 == 0 ? behind / 2 : 0, block);
+    }
+
+    /** Whether it is an XREAD that means the same when it is sent again. */
+    public static boolean mayBeRepeated(CommandSpec spec, Args args) {
+        return spec.name().equals("xread") && !of(args).hasRelativeId(args);
     }
 
     public int idsAt() {

@@ -4,10 +4,12 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Request.Unblock;
 import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.flow.OutputBuffer;
 import dev.balsa.proxy.flow.RepliesInOrder;
@@ -24,6 +26,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Answers implements Outbox {
     private static final Logger log = LoggerFactory.getLogger(Answers.class);
+    private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
     private final Connection client;
     private final Front front;
@@ -220,6 +224,9 @@ final class Answers implements Outbox {
             send(pending, line, 0, line.length);
             return;
         }
+        if (pending == waiting && waitsAtNextLeader(pending, bytes, offset, length)) {
+            return;
+        }
         boolean error = length > 0 && bytes[offset] == '-' && !pending.hasBegun();
         if (pending.entry().index() != Rejections.NO_INDEX) {
             long nanos = pending.waited() ? 0 : loop.turnNanos() - pending.startedNanos();
@@ -236,6 +243,19 @@ final class Answers implements Outbox {
             }
         }
         send(pending, bytes, offset, length);
+    }
+
+    /** A change of leader has ended the waiting, and nothing was taken: a plain client need not hear of it. */
+    private boolean waitsAtNextLeader(Pending pending, byte[] bytes, int offset, int length) {
+        Waiting what = waitingFor;
+        if (what == null || router.mode() != Mode.PLAIN || pending.group() < 0 || pending.hasBegun()
+                || !Arrays.equals(bytes, offset, offset + Math.min(length, DEPOSED.length), DEPOSED, 0, DEPOSED.length)
+                || !pending.entry().writes() && !StreamRead.mayBeRepeated(pending.spec(), what.args())) {
+            return false;
+        }
+        pending.hadLeader();
+        refused(pending, new Refusal.NotLeader(""), what.args());
+        return true;
     }
 
     private void send(Pending pending, byte[] bytes, int offset, int length) {
@@ -308,6 +328,10 @@ final class Answers implements Outbox {
     @Override
     public void refused(Pending pending, Refusal why, Args args) {
         boolean alone = pending == exclusive;
+        if (pending == waiting) {
+            // XREAD comes back with ids in the place of $.
+            waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
+        }
         if (why instanceof Refusal.Moving moving && client.session().isFront() && !client.closed()) {
             // Other clients of that front must not wait with this one.
             router.fail(pending, moving.line());

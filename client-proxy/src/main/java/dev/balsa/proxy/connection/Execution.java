@@ -189,7 +189,7 @@ final class Execution implements Requests {
         if (entry.runsScript()) {
             return script(entry, args, group);
         }
-        if (router.needsIds(entry, args, group)) {
+        if (router.needsIds(entry, args)) {
             return wide(entry, args, Router.SEVERAL);
         }
         if (entry.kind() == CommandEntry.Kind.ALL_GROUPS) {

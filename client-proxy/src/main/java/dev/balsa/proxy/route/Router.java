@@ -209,11 +209,12 @@ public final class Router {
     }
 
     /**
-     * Whether it is an XREAD that waits in another process for what is new: then it is {@link #submitWide}, to learn
+     * Whether it is an XREAD that waits for what is new, in a cluster: then it is {@link #submitWide}, to learn
      * ids with which it can go on at the next leader.
      */
-    public boolean needsIds(CommandEntry entry, Args args, int group) {
-        if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups() || view.leadsHere(group)) {
+    public boolean needsIds(CommandEntry entry, Args args) {
+        if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups()
+                || view.map().nodes().size() == 1 && slots().count() == 1) {
             return false;
         }
         StreamRead read = StreamRead.of(args);

@@ -134,8 +134,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         entry.request = request;
         entry.group = group;
         entry.begun = false;
-        entry.waitsAnywhere = key.lane() == Lane.BLOCKING && request.spec().name().equals("xread")
-                && !StreamRead.of(args).hasRelativeId(args);
+        entry.waitsAnywhere = key.lane() == Lane.BLOCKING && StreamRead.mayBeRepeated(request.spec(), args);
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
         inFlight.addLast(entry);
@@ -399,8 +398,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             request.outcomeUnknown(key.address() + " leads no longer");
             return;
         }
-        boolean deposed = entry.waitsAnywhere && error.startsWith("UNBLOCKED force");
-        Refusal refusal = error.isEmpty() ? null : refusal(entry.group, deposed ? "CLUSTERDOWN" : error);
+        Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
         if (refusal == null) {
             requests.remove(entry);
             recycle(entry);

@@ -36,7 +36,7 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
     private @Nullable Integer nodes;
 
     @Option(names = "--groups", paramLabel = "<groups>",
-            description = "How many groups share the slots (default 1: then any keys may be used together). A directory "
+            description = "How many groups share the slots (default 1, the fastest on one machine). A directory "
                     + "keeps the number that it began with.")
     private @Nullable Integer groups;
 

@@ -75,7 +75,7 @@ final class UpFiles implements AutoCloseable {
             options = options.withNodes(found > 0 && holdsData() ? found : NODES);
         }
         if (options.groups() == UpOptions.AS_FOUNDED) {
-            // With one, any keys may be used together, and a SET is cheapest.
+            // With one, no keys are borrowed, and a SET is cheapest.
             options = options.withGroups(found > 0 && holdsData() ? groups() : 1);
         }
         if (found == 0 || !holdsData() && (found != options.nodes() || !fits())) {

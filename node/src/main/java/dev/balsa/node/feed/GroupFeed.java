@@ -29,6 +29,8 @@ final class GroupFeed extends EffectOutput implements Onlooker {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFeed.class);
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final int ENTRY_BYTES = 64;
+    private static final int BLOCKS = 32;
+    private static final int BLOCK_MAX_BYTES = 256 << 10;
     private static final long UNKNOWN = -1;
 
     private final HostedGroup group;
@@ -36,6 +38,8 @@ final class GroupFeed extends EffectOutput implements Onlooker {
     private final Effects effects = new Effects(this);
     private final RespWriter text = new RespWriter(16 << 10);
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    /** Blocks are used again: the collector would copy new ones, all that are kept, in each of its pauses. */
+    private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
     private long bytes;
     private long bytesMax;
     /** Up to which index nothing is here; all is there behind it. */
@@ -44,13 +48,17 @@ final class GroupFeed extends EffectOutput implements Onlooker {
 
     /** What one entry did, as commands. */
     private static final class Entry {
-        final byte[] effects;
+        final byte[] block;
+        final int from;
+        final int to;
         final long millis;
         /** Known when the next entry ends. */
         long index = UNKNOWN;
 
-        Entry(byte[] effects, long millis) {
-            this.effects = effects;
+        Entry(byte[] block, int from, int to, long millis) {
+            this.block = block;
+            this.from = from;
+            this.to = to;
             this.millis = millis;
         }
     }
@@ -88,9 +96,37 @@ final class GroupFeed extends EffectOutput implements Onlooker {
         // The newest stays, whatever its size: only its index is not known yet.
         while (bytes > bytesMax && entries.size() > 1) {
             Entry oldest = entries.removeFirst();
-            bytes -= oldest.effects.length + ENTRY_BYTES;
+            bytes -= ENTRY_BYTES;
             before = oldest.index;
+            if (entries.getFirst().from == 0) {
+                bytes -= oldest.block.length;
+                if (oldest.block.length == blockBytes() && spare.isEmpty()) {
+                    spare.add(oldest.block);
+                }
+            }
         }
+    }
+
+    private int blockBytes() {
+        return (int) Math.min(BLOCK_MAX_BYTES, bytesMax / BLOCKS);
+    }
+
+    /** Keeps what was written, behind the newest entry or in another block. */
+    private void add(long millis) {
+        Entry last = entries.peekLast();
+        int length = text.length();
+        Entry entry;
+        if (last != null && length <= last.block.length - last.to) {
+            entry = new Entry(last.block, last.to, last.to + length, millis);
+        } else {
+            byte[] block = spare.isEmpty() || spare.getFirst().length < length
+                    ? new byte[Math.max(length, blockBytes())] : spare.remove();
+            entry = new Entry(block, 0, length, millis);
+            bytes += block.length;
+        }
+        System.arraycopy(text.array(), 0, entry.block, entry.from, length);
+        entries.add(entry);
+        bytes += ENTRY_BYTES;
     }
 
     /** Index of the newest entry that is applied. */
@@ -121,8 +157,8 @@ final class GroupFeed extends EffectOutput implements Onlooker {
             }
             int database = 0;
             int count = 0;
-            for (int at = 0; at < entry.effects.length; ) {
-                at += decoder.decode(entry.effects, at, entry.effects.length, command);
+            for (int at = entry.from; at < entry.to; ) {
+                at += decoder.decode(entry.block, at, entry.to, command);
                 if (command.is(0, "SELECT")) {
                     database = (int) command.number(1);
                 } else if (!command.is(0, "MULTI") && !command.is(0, "EXEC")
@@ -168,9 +204,7 @@ final class GroupFeed extends EffectOutput implements Onlooker {
         told();
         effects.deaths(keyspace);
         if (text.length() > 0) {
-            Entry entry = new Entry(text.copy(), keyspace.logMillis());
-            entries.add(entry);
-            bytes += entry.effects.length + ENTRY_BYTES;
+            add(keyspace.logMillis());
             text.reset();
             forgetDatabase();
             news.run();

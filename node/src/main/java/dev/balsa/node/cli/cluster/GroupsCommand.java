@@ -23,8 +23,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "It goes on by itself, whoever leads. 'balsa cluster cancel' ends it, and the same command with the former",
-            "number brings everything back. With more than one group, commands with keys in several slots can fail",
-            "with CROSSSLOT.",
+            "number brings everything back. Commands with keys of several groups are slower than others.",
             "",
             "Examples:",
             "  balsa cluster groups 3 --dry-run",

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /** Brings all keys of a staging into a running server or cluster. Single use, by one thread. */
 final class ImportRun {
     /** Small keys that are sent before replies are read: hides the way there and back. */
-    private static final int TOGETHER = 64;
+    private static final int TOGETHER = 512;
     private static final int TOGETHER_BYTES = 2 << 20;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -61,6 +61,23 @@ class LoansTest {
     }
 
     @Test
+    void a_command_whose_reply_was_dropped_is_not_called_void() {
+        loans.settle(1, outcome("+OK\r\n"));
+        loans.keepReply(1, NOW);
+        assertThat(loans.settled()).isEmpty();
+        assertThat(loans.outcome(1, NOW)).isNotNull();
+        assertThat(loans.mayHaveForgotten(NOW)).isFalse();
+        loans.settle(2, outcome("+OK\r\n"));
+        loans.keepReply(2, NOW + HOUR + 1);
+        Loans restored = new Loans();
+        restored.restore(loans.toBytes());
+        assertThat(restored.outcome(1, NOW + HOUR + 1)).isNull();
+        assertThat(restored.mayHaveForgotten(NOW)).isTrue();
+        assertThat(restored.mayHaveForgotten(NOW + 1)).isFalse();
+        assertThat(restored.outcome(2, NOW + HOUR + 1)).isNotNull();
+    }
+
+    @Test
     void everything_is_in_a_snapshot() {
         assertThat(loans.toBytes()).isEmpty();
         assertThat(loans.lend(1, new Loans.Terms(2, 1_000), slots(5))).isTrue();

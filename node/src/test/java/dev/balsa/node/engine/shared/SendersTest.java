@@ -47,6 +47,29 @@ class SendersTest {
     }
 
     @Test
+    void replies_that_were_heard_are_dropped_and_no_others() {
+        assertThat(senders.open(7, 2, 0) && senders.open(8, 2, 0)).isTrue();
+        Objects.requireNonNull(senders.find(8)).oneAtATime();
+        for (int number = 1; number <= 3; number++) {
+            ran(senders, 7, number, ":" + number, 0);
+            ran(senders, 8, number, ":" + number, 0);
+            Objects.requireNonNull(senders.find(7)).heard(1);
+        }
+        assertThat(resumed(senders, 7, 1)).isEqualTo(Map.of(0L, "1", 2L, ":2", 3L, ":3"));
+        assertThat(resumed(senders, 8, 1)).isEqualTo(Map.of(0L, "2", 3L, ":3"));
+    }
+
+    @Test
+    void the_digest_has_which_writes_have_run_and_not_their_replies() {
+        Senders other = new Senders();
+        assertThat(senders.open(7, 2, 0) && other.open(7, 2, 0)).isTrue();
+        ran(senders, 7, 1, ":1", 0);
+        assertThat(Senders.withoutReplies(senders.toBytes())).isNotEqualTo(Senders.withoutReplies(other.toBytes()));
+        ran(other, 7, 1, ":22", 0);
+        assertThat(Senders.withoutReplies(senders.toBytes())).isEqualTo(Senders.withoutReplies(other.toBytes()));
+    }
+
+    @Test
     void a_snapshot_has_all_of_it() {
         Random random = new Random(Seed.of(SendersTest.class));
         for (long id = 1; id < 5; id++) {
