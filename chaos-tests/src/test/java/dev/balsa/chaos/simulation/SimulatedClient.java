@@ -31,6 +31,8 @@ final class SimulatedClient {
         STAYS,
         /** The group's log knows, and is asked. */
         RESUMED,
+        /** The deposed leader finds out, as a follower. */
+        AWAITED,
         /** A planted bug: it is sent again. */
         SENT_AGAIN,
         /** A planted bug: who leads says what it knows, before it has applied what its predecessors have left. */
@@ -288,6 +290,11 @@ final class SimulatedClient {
         @Override
         public long sender() {
             return spec().name().equals("incrby") && isNumbered(operation) ? sender : 0;
+        }
+
+        @Override
+        public long outcomePatienceMillis() {
+            return unknown == Unknown.AWAITED ? PATIENCE_MILLIS : 0;
         }
 
         @Override

@@ -84,6 +84,26 @@ class SimulationTest {
         assertThat(caught).isPositive();
     }
 
+    @Test
+    void a_deposed_leader_finds_out_what_became_of_its_last_entries() {
+        long unknown = 0;
+        long unknownWithout = 0;
+        for (long seed = 1; seed <= SEEDS / 4; seed++) {
+            History history = Simulation.run(seed, directory, background, Unknown.AWAITED);
+            Verdict verdict = judge(history);
+            assertThat(verdict.outcome()).as("seed %d: %s", seed, verdict).isEqualTo(Verdict.Outcome.VALID);
+            unknown += unanswered(history);
+            unknownWithout += unanswered(Simulation.run(seed, directory, background, Unknown.STAYS));
+        }
+        System.out.println(unknown + " outcomes stayed unknown, " + unknownWithout + " without waiting");
+        // Those of leaders that crashed, or were cut off for long, are left.
+        assertThat(unknown).isLessThan(unknownWithout * 3 / 4);
+    }
+
+    private static long unanswered(History history) {
+        return history.ops().stream().filter(op -> op.type() == Op.Type.INFO).count();
+    }
+
     /** Clients whose writes are numbered are never left without an answer, and none is done twice. */
     @Test
     void numbered_writes_have_an_outcome_whatever_happens_to_their_leader() {
@@ -93,8 +113,7 @@ class SimulationTest {
             Verdict verdict = judge(history);
             assertThat(verdict.outcome()).as("again with -Dbalsa.seed=%d: %s", seed, verdict)
                     .isEqualTo(Verdict.Outcome.VALID);
-            long info = history.ops().stream().filter(op -> op.type() == Op.Type.INFO).count();
-            assertThat(info).as("unanswered additions of seed %d", seed).isZero();
+            assertThat(unanswered(history)).as("unanswered additions of seed %d", seed).isZero();
         }
     }
 

@@ -138,6 +138,11 @@ public interface Request {
     /** It has begun to wait for what other clients do. From any thread. */
     default void waits() {}
 
+    /** How long it waits to hear what became of it when its leader is deposed, rather than to hear nothing. */
+    default long outcomePatienceMillis() {
+        return 0;
+    }
+
     /** A leader has had it for a while: if it is refused now, the time for finding another begins anew. */
     default void hadLeader() {}
 

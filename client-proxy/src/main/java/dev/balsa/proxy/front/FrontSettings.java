@@ -37,6 +37,7 @@ public final class FrontSettings implements Retry.Limits {
     private volatile long busyWaitMillis = 1_000;
     private volatile RespLimits requestLimits = RespLimits.DEFAULT;
     private volatile DebugAccess debugAccess = DebugAccess.NO;
+    private volatile long resumeWritesMillis;
     private volatile boolean spansGroups;
     private volatile boolean splitsNothing;
     private volatile int loanMaxBytes = 64 << 20;
@@ -196,6 +197,10 @@ public final class FrontSettings implements Retry.Limits {
             spansGroups = value.equals("yes");
             return null;
         });
+        settings.onChange("resume-writes-millis", value -> {
+            resumeWritesMillis = Long.parseLong(value);
+            return null;
+        });
         settings.onChange("several-groups", value -> {
             splitsNothing = value.equals("atomic");
             return null;
@@ -303,6 +308,11 @@ public final class FrontSettings implements Retry.Limits {
     @Override
     public boolean spansGroups() {
         return spansGroups;
+    }
+
+    @Override
+    public long resumeWritesMillis() {
+        return resumeWritesMillis;
     }
 
     @Override

@@ -78,6 +78,7 @@ final class GroupStep implements ReplySink {
         }
         Pending step = new Pending().begin(new GroupStep(router, answer), client.loop, entry);
         step.session(client.database, client.protocol, client.id).origin(client.origin).target(group, SlotMap.NONE);
+        step.outcomePatienceMillis(router.limits().resumeWritesMillis());
         submit(router, step, args);
     }
 

@@ -66,6 +66,7 @@ public final class Pending implements Request {
     private long startedNanos;
     private @Nullable Runnable whenSent;
     private long deadlineNanos;
+    private long outcomePatienceMillis;
 
     /** Prepares a new request. */
     public Pending begin(ReplySink sink, EventLoop loop, CommandEntry entry) {
@@ -91,6 +92,7 @@ public final class Pending implements Request {
         leavesNoTrace = false;
         script = 0;
         sender = 0;
+        outcomePatienceMillis = 0;
         deadlineNanos = 0;
         state = State.SUBMITTED;
         return this;
@@ -392,6 +394,15 @@ public final class Pending implements Request {
     @Override
     public boolean followsWrite() {
         return followsWrite;
+    }
+
+    @Override
+    public long outcomePatienceMillis() {
+        return outcomePatienceMillis;
+    }
+
+    void outcomePatienceMillis(long millis) {
+        outcomePatienceMillis = millis;
     }
 
     @Override

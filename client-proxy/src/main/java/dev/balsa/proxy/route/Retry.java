@@ -22,6 +22,11 @@ public final class Retry {
         /** How long a request waits while too much is in flight. */
         long busyWaitMillis();
 
+        /** How long a write whose leader is lost waits to hear what became of it. */
+        default long resumeWritesMillis() {
+            return 0;
+        }
+
         /** Whether commands run whose keys belong to several groups. */
         default boolean spansGroups() {
             return false;

@@ -178,6 +178,8 @@ public final class Router {
         Backend backend = group == SlotMap.NONE ? null : passesOn ? view.backend(group) : backendOf(group);
         if (backend != null) {
             pending.servedBy(backend);
+            // A cluster-aware client, or a front, is better off asking another node.
+            pending.outcomePatienceMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
         } else if (mode == Mode.CLUSTER) {
             moved(pending, view.leaderAddress(group), args);

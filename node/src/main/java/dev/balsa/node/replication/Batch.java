@@ -8,6 +8,7 @@ import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,27 @@ final class Batch {
     private boolean tick;
     private LongWrites.@Nullable Write longWrite;
     private int longAt;
+
+    /** Batches to be used again: their arrays have grown to the load. */
+    static final class Pool {
+        private static final int KEPT_MAX = 16;
+        private static final int KEPT_BYTES_MAX = 4 * 1024 * 1024;
+
+        private final ArrayDeque<Batch> spare = new ArrayDeque<>();
+
+        Batch take() {
+            Batch batch = spare.poll();
+            return batch == null ? new Batch() : batch;
+        }
+
+        void giveBack(Batch batch) {
+            boolean keep = spare.size() < KEPT_MAX && batch.bytes() <= KEPT_BYTES_MAX;
+            batch.reset();
+            if (keep) {
+                spare.push(batch);
+            }
+        }
+    }
 
     Batch() {
         entry.reset();
@@ -110,6 +132,12 @@ final class Batch {
     /** Whether nothing in it needs the log. */
     boolean hasNoEntry() {
         return entry.count() == 0 && !tick;
+    }
+
+    /** The longest that one of its requests waits to hear what became of it, when the leader is deposed. */
+    long outcomePatienceMillis() {
+        return longWrite != null ? 0
+                : Arrays.stream(requests, 0, size).mapToLong(Request::outcomePatienceMillis).max().orElse(0);
     }
 
     int size() {

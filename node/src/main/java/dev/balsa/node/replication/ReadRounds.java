@@ -39,7 +39,7 @@ final class ReadRounds {
 
     private final Executor applied;
     private final EntryRunner runner;
-    private final Batches batches;
+    private final Batch.Pool batches;
     private final SeedSequence seeds;
     private final Owner owner;
     private Batch waiting;
@@ -50,7 +50,7 @@ final class ReadRounds {
     private boolean roundOut;
 
     /** @param applied runs things on the loop after all entries that were committed before */
-    ReadRounds(Executor applied, EntryRunner runner, Batches batches, SeedSequence seeds, Owner owner) {
+    ReadRounds(Executor applied, EntryRunner runner, Batch.Pool batches, SeedSequence seeds, Owner owner) {
         this.applied = applied;
         this.runner = runner;
         this.batches = batches;

@@ -14,7 +14,6 @@ import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,12 +40,12 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private final EntryRunner runner;
     private final LogClock clock;
     private final SeedSequence seeds;
-    private final Batches batches = new Batches();
+    private final Batch.Pool batches = new Batch.Pool();
     private final ApplyQueue applied;
     private final ReadRounds reads;
     private final WaitingClients blocked;
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
-    private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
+    private final Flights inFlight;
     private final Runnable flush = this::flush;
     private @Nullable RaftGroup raft;
     private long waitingBytes;
@@ -79,6 +78,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         this.clock = new LogClock(environment.wallMillis(), runner::nanos);
         this.seeds = new SeedSequence(seed);
         this.applied = new ApplyQueue(loop, config.applyQueueMaxBytes());
+        this.inFlight = new Flights(loop, applied, runner::nanos, new FlightsOwner());
         this.watch = new ScriptWatch(loop, environment, clock, seeds, applied);
         runner.watch(watch);
         this.reads = new ReadRounds(applied, runner, batches, seeds, this);
@@ -299,9 +299,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             batch.as72();
         }
         long millis = clock.nowMillis();
-        Flight flight = new Flight(batch, batch.finish(millis, seeds.next()), millis, reads.unanswered());
-        inFlight.add(flight);
-        log().propose(flight.data, flight);
+        inFlight.propose(log(), batch, batch.finish(millis, seeds.next()), millis, reads.unanswered());
     }
 
     /** Only reads, and the writes that they followed have been answered meanwhile. */
@@ -332,7 +330,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     public void readMetDueKey(Request request, Args args) {
         Batch again = batches.take();
         again.addRead(request, args);
-        Flight next = inFlight.peekFirst();
+        Flights.Flight next = inFlight.first();
         if (next == null || !request.followsWrite() && next.millis < clock.nowMillis()) {
             again.tick();
             waiting.addFirst(again);
@@ -346,8 +344,8 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     /** The committed entry {@code index}, in order, on the loop. */
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
-        if (proposal instanceof Flight flight) {
-            inFlight.remove(flight);
+        Flights.Flight flight = inFlight.take(data, proposal);
+        if (flight != null) {
             runner.beginEntry(term, data);
             reads.answer(flight.readsBefore);
             runner.apply(index, flight.batch);
@@ -431,45 +429,26 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         tellIfQuiet();
     }
 
-    /** An entry on its way, and who waits for it. */
-    private final class Flight implements Proposal {
-        final Batch batch;
-        final ByteBuffer data;
-        /** Log time that it brings. */
-        final long millis;
-        /** Reads that arrived before it was proposed: its commit answers those that no round has answered by then. */
-        List<ReadRound> readsBefore;
-
-        Flight(Batch batch, ByteBuffer data, long millis, List<ReadRound> readsBefore) {
-            this.batch = batch;
-            this.data = data;
-            this.millis = millis;
-            this.readsBefore = readsBefore;
-        }
-
-        void answerBefore(ReadRound round) {
-            readsBefore = new ArrayList<>(readsBefore);
-            readsBefore.add(round);
+    /** What becomes of entries that the log gives up. */
+    private final class FlightsOwner implements Flights.Owner {
+        @Override
+        public void landed(List<ReadRound> readsBefore, RaftFailure failure) {
+            for (ReadRound round : readsBefore) {
+                if (round.leftToEntry && !round.answered) {
+                    round.answered = true;
+                    refused(round.reads, failure);
+                    batches.giveBack(round.reads);
+                }
+            }
+            tellIfQuiet();
+            scheduleFlushIfNeeded();
         }
 
         @Override
-        public void failed(RaftFailure failure) {
-            applied.execute(() -> flightFailed(this, failure));
+        public void failed(Flights.Flight flight, RaftFailure failure) {
+            refusals.all(flight.batch, flight.data, failure);
+            ended(flight.batch);
         }
-    }
-
-    private void flightFailed(Flight flight, RaftFailure failure) {
-        inFlight.remove(flight);
-        for (ReadRound round : flight.readsBefore) {
-            if (round.leftToEntry && !round.answered) {
-                round.answered = true;
-                refused(round.reads, failure);
-                batches.giveBack(round.reads);
-            }
-        }
-        refusals.all(flight.batch, flight.data, failure);
-        ended(flight.batch);
-        scheduleFlushIfNeeded();
     }
 
     /** All requests of a batch that was proposed have been told what became of them. */
@@ -541,6 +520,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     /** The state is that of a snapshot from now on. */
     void restored() {
+        inFlight.loseSight();
         evictionChanged();
     }
 
@@ -563,6 +543,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         housekeeping.close();
         timer.close();
         blocked.close();
+        inFlight.loseSight();
         held.refuseAll();
     }
 
