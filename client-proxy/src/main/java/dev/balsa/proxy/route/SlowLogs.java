@@ -19,22 +19,27 @@ public final class SlowLogs {
             out.integer(ReplyBytes.sum(replies.toArray(byte[][]::new)));
             return out.copy();
         }
-        List<byte[]> entries = new ArrayList<>();
+        List<Entry> entries = new ArrayList<>();
         for (byte[] reply : replies) {
-            for (int at = ReplyBytes.lineEnd(reply, 0); at < reply.length; at += entries.getLast().length) {
-                entries.add(ReplyBytes.at(reply, at));
+            long left = ReplyBytes.number(reply, 0);
+            for (int at = ReplyBytes.lineEnd(reply, 0); left > 0; at += entries.getLast().bytes.length) {
+                entries.add(new Entry(ReplyBytes.at(reply, at), --left));
             }
         }
-        entries.sort(Comparator.comparingLong(SlowLogs::second).reversed());
+        entries.sort(Comparator.comparingLong(Entry::second).thenComparingLong(Entry::older).reversed());
         long wanted = args.count() > 2 ? args.number(2) : COUNT_DEFAULT;
         int count = wanted < 0 ? entries.size() : (int) Math.min(wanted, entries.size());
         out.array(count);
-        entries.subList(0, count).forEach(entry -> out.raw(entry, 0, entry.length));
+        entries.subList(0, count).forEach(entry -> out.raw(entry.bytes, 0, entry.bytes.length));
         return out.copy();
     }
 
-    /** It stands behind the entry's id. */
-    private static long second(byte[] entry) {
-        return ReplyBytes.number(entry, ReplyBytes.lineEnd(entry, ReplyBytes.lineEnd(entry, 0)));
+    /** @param older how many its node has from before it: all there is to go by within a second */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Entry(byte[] bytes, long older) {
+        /** It stands behind the id. */
+        long second() {
+            return ReplyBytes.number(bytes, ReplyBytes.lineEnd(bytes, ReplyBytes.lineEnd(bytes, 0)));
+        }
     }
 }

@@ -14,6 +14,8 @@ final class WriteNumbers {
     /** The group is told what has been heard when it keeps so much of it. */
     private static final int HEARD_BYTES = 64 << 10;
     private static final int EACH_BYTES = 16;
+    /** Such short replies mostly repeat the one before, and then take no room. */
+    private static final int OK_BYTES = 5;
 
     private final String address;
     private final boolean single;
@@ -70,7 +72,7 @@ final class WriteNumbers {
     /** A reply of so many bytes has come. */
     void answered(int bytes) {
         answered++;
-        heardBytes += bytes + EACH_BYTES;
+        heardBytes += bytes > OK_BYTES ? bytes + EACH_BYTES : 1;
         if (agreed && !single && heardBytes > HEARD_BYTES) {
             heardBytes = 0;
             resumptions.heard(address, group, sender, answered);

@@ -9,7 +9,10 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +59,27 @@ class FeedCommandTest {
                 ask(client, "SET", "{0}a", "1");
                 return ask(client, "XREAD", "STREAMS", "balsa:feed:{0}", "1-0").contains("are gone");
             });
+        } finally {
+            node.stop();
+        }
+    }
+
+    @Test
+    void the_newest_changes_stay_whole_while_their_memory_is_used_again() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--feed-max-bytes", "16kb", "--appendfsync", "no");
+        try (RespClient client = node.connect()) {
+            String[] read = {"XREAD", "STREAMS", "balsa:feed:{0}", "0"};
+            Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
+                ask(client, "INCR", "begun");
+                return ask(client, read).contains("begun");
+            });
+            for (int i = 0; i < 500; i++) {
+                ask(client, "SET", "key" + i, "x".repeat(i % 20 == 0 ? 700 : i % 90));
+            }
+            List<Integer> kept = Pattern.compile("key(\\d+)").matcher(ask(client, read)).results()
+                    .map(found -> Integer.valueOf(found.group(1))).toList();
+            assertThat(kept).hasSizeBetween(30, 150)
+                    .isEqualTo(IntStream.range(500 - kept.size(), 500).boxed().toList());
         } finally {
             node.stop();
         }
