@@ -69,7 +69,8 @@ class PartitionTest {
     }
 
     private static String answer(NodeProcess node, String... command) {
-        try (RespSocket socket = node.ports().connect(8_000)) {
+        // Longer than resume-writes-millis: a write that nobody waits for could still be done after the healing.
+        try (RespSocket socket = node.ports().connect(20_000)) {
             return socket.call(command);
         } catch (SocketTimeoutException silent) {
             return "(no answer)";
