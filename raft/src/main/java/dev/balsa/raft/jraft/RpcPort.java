@@ -14,6 +14,7 @@ import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.jraft.rpc.TermWitness;
 import io.netty.channel.EventLoopGroup;
 import java.io.UncheckedIOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +91,8 @@ final class RpcPort implements AutoCloseable {
     }
 
     /** Empty options for a node that talks through this port. */
-    NodeOptions nodeOptions() {
-        return rpc.nodeOptions();
+    NodeOptions nodeOptions(LongSupplier committed) {
+        return rpc.nodeOptions(committed);
     }
 
     /** Asks another process and waits for its answer: for a thread that may block. */

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,8 @@ public final class NettyRpcClient implements RpcClient {
     /** What a synchronous call waits beyond its timeout for the wheel to say so. */
     private static final int GRACE_MILLIS = 1000;
 
+    private final SpareFollowers spares = new SpareFollowers();
+    private volatile LongSupplier committed = () -> 0;
     private volatile @Nullable RaftRpc rpc;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile boolean closed;
@@ -63,6 +67,9 @@ public final class NettyRpcClient implements RpcClient {
     @Override
     public boolean init(RpcOptions options) {
         rpc().add(this);
+        if (options instanceof RaftNodeOptions own) {
+            committed = own.committed();
+        }
         if (options instanceof NodeOptions node && node.getInitialConf() != null) {
             node.getInitialConf().listPeers().forEach(peer -> rpc().warm(peer.getEndpoint()));
             node.getInitialConf().listLearners().forEach(peer -> rpc().warm(peer.getEndpoint()));
@@ -173,10 +180,21 @@ public final class NettyRpcClient implements RpcClient {
             throw new ConnectionFailureException("client is shut down");
         }
         Peer peer = rpc().peer(endpoint);
-        Call call = new Call(peer, type, type.repliesOnLoop(), callback,
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+        long now = System.nanoTime();
+        InvokeCallback answer = callback;
+        long gatherNanos = 0;
+        if (request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
+            long last = append.getPrevLogIndex() + append.getEntriesCount();
+            gatherNanos = spares.gatherNanos(peer, now);
+            boolean gathered = gatherNanos > 0;
+            answer = (reply, error) -> {
+                spares.answered(peer, System.nanoTime() - now, gathered, committed.getAsLong() < last);
+                callback.complete(reply, error);
+            };
+        }
+        Call call = new Call(peer, type, type.repliesOnLoop(), answer, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         call.carry(Frames.REQUEST, type, (Message) request);
-        peer.send(call);
+        peer.send(call, gatherNanos);
     }
 
     /** Completes on the loop whatever the request's type: only a future waits for it. */

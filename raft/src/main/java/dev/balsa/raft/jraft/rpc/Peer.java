@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,8 @@ final class Peer {
 
     /** What versions before parts of commands take. */
     private static final int OLD_FRAME_MAX_BYTES = 64 << 20;
+    /** So much leaves without waiting for more. */
+    private static final int GATHERED_BYTES_MAX = 256 << 10;
 
     private enum State {
         IDLE,
@@ -61,6 +64,8 @@ final class Peer {
     private final Outbox outbox = new Outbox();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final Runnable drain = this::drain;
+    /** Whether the loop is going to drain the outbox at once. */
+    private final AtomicBoolean called = new AtomicBoolean();
 
     private volatile State state = State.IDLE;
     /** Whether an attempt under way may be expected to succeed: no other has failed since it was last up. */
@@ -131,6 +136,11 @@ final class Peer {
      * @throws RemotingException if it was refused; its callback does not run then
      */
     void send(Call call) throws RemotingException {
+        send(call, 0);
+    }
+
+    /** @param gatherNanos how long it may wait for others, see {@link SpareFollowers}; one that may not takes it along */
+    void send(Call call, long gatherNanos) throws RemotingException {
         askedNanos = System.nanoTime();
         if (call.frameBytes() - Frames.LENGTH_BYTES > frameMaxBytes()) {
             throw new RemotingException("request of " + call.frameBytes() + " bytes is larger than frameMaxBytes, "
@@ -144,13 +154,23 @@ final class Peer {
             throw new RemotingException("connection to " + endpoint + " is busy: too much is outstanding");
         }
         outstanding.incrementAndGet();
-        if (outbox.add(call)) {
-            try {
-                loop.execute(drain);
-            } catch (RejectedExecutionException e) {
-                dropAfter(call);
-                throw new ConnectionFailureException("closed", e);
+        boolean first = outbox.add(call);
+        try {
+            if (gatherNanos == 0 || outbox.waitingBytes() > GATHERED_BYTES_MAX) {
+                drainNow();
+            } else if (first) {
+                var _ = loop.schedule(drain, gatherNanos, TimeUnit.NANOSECONDS);
             }
+        } catch (RejectedExecutionException e) {
+            called.set(false);
+            dropAfter(call);
+            throw new ConnectionFailureException("closed", e);
+        }
+    }
+
+    private void drainNow() {
+        if (called.compareAndSet(false, true)) {
+            loop.execute(drain);
         }
     }
 
@@ -179,6 +199,7 @@ final class Peer {
 
     /** Takes what other threads have left and sends it, in one flush. */
     private void drain() {
+        called.set(false);
         Outgoing next = outbox.takeAll();
         if (state == State.IDLE && next != null) {
             connect();

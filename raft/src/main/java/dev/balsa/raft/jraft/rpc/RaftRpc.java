@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
  * What the Raft transport of one process has once: event loops, timers, lanes for what blocks, and one connection to
@@ -101,7 +102,12 @@ public final class RaftRpc implements AutoCloseable {
 
     /** Options for a Raft node of this process; all else in them is JRaft's default. */
     public NodeOptions nodeOptions() {
-        return new RaftNodeOptions(this);
+        return nodeOptions(() -> 0);
+    }
+
+    /** @param committed an index that the node has committed, without waiting: see {@link SpareFollowers} */
+    public NodeOptions nodeOptions(LongSupplier committed) {
+        return new RaftNodeOptions(this, committed);
     }
 
     /** Who answers the questions of leaders whether their term is still this process's. */
