@@ -54,6 +54,9 @@ class ProxyTest extends ScriptedNodes {
         if (hanging == self) {
             return ScriptedNode.SILENCE;
         }
+        if (request.contains("PUBLISH")) {
+            return request.endsWith("last") ? ScriptedNode.CLOSE : ":5\r\n";
+        }
         String[] words = request.split(" ", -1);
         return switch (words[0]) {
             case "COMMAND" -> TestCommands.reply();
@@ -122,6 +125,18 @@ class ProxyTest extends ScriptedNodes {
         try (Proxy proxy = start()) {
             assertThat(proxy.port()).isPositive();
             assertThat(usersUnanswered.get()).isNegative();
+        }
+    }
+
+    @Test
+    void a_message_whose_link_is_lost_is_not_sent_again_and_its_publisher_stays() throws IOException {
+        try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
+            assertThat(client.call("PUBLISH news last")).isEqualTo(":0");
+            assertThat(client.call("PUBLISH news next")).isEqualTo(":5");
+            assertThat(nodes.stream().flatMap(node -> node.asked.stream()))
+                    .filteredOn(request -> request.contains("PUBLISH") || request.contains("SENDER"))
+                    .map(request -> request.replaceFirst("BALSA GROUP . ", ""))
+                    .containsExactly("PUBLISH news last", "PUBLISH news next");
         }
     }
 

@@ -102,8 +102,8 @@ public final class TestCommands {
             specs.add(plain(name, -2, 0));
             specs.add(plain(name.replace("subscribe", "unsubscribe"), -1, 0));
         }
-        specs.add(plain("publish", 3, 0));
-        specs.add(plain("spublish", 3, 0));
+        specs.add(plain("publish", 3, CommandFlag.PUBSUB.bit()));
+        specs.add(plain("spublish", 3, CommandFlag.PUBSUB.bit()));
         specs.add(container("pubsub", List.of(sub("pubsub|channels", -2), sub("pubsub|numsub", -2),
                 sub("pubsub|numpat", 2), sub("pubsub|shardchannels", -2), sub("pubsub|shardnumsub", -2),
                 sub("pubsub|help", 2))));

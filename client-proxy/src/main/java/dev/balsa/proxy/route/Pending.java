@@ -1,6 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
@@ -25,6 +26,7 @@ public final class Pending implements Request {
     private static final int KEPT_BYTES = 4 << 10;
 
     private static final byte[] EMPTY = {};
+    private static final byte[] NOBODY_HEARD = {':', '0', '\r', '\n'};
     private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
 
     // Who asks.
@@ -477,7 +479,10 @@ public final class Pending implements Request {
 
     @Override
     public void outcomeUnknown(String reason) {
-        if (loop().inEventLoop()) {
+        if (spec().has(CommandFlag.PUBSUB)) {
+            // A message comes once at most. Its publisher need not lose the connection, too.
+            reply(NOBODY_HEARD, 0, NOBODY_HEARD.length);
+        } else if (loop().inEventLoop()) {
             sink().unknown(this, reason);
         } else {
             handOver(() -> sink().unknown(this, reason));

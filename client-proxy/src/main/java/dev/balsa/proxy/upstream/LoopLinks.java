@@ -71,7 +71,9 @@ final class LoopLinks {
 
     /** The group of a link that numbers writes, for a request that needs one. */
     int numbered(Request request, int group) {
-        if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()) {
+        // A message is in no log: the group would say that it has not run, and it would be heard twice.
+        if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()
+                || request.spec().has(CommandFlag.PUBSUB)) {
             return LinkKey.NO_GROUP;
         }
         if (!request.spec().has(CommandFlag.NO_MULTI)) {

@@ -1,6 +1,5 @@
 package dev.balsa.proxy.upstream;
 
-import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Request;
@@ -99,8 +98,7 @@ final class Resumptions {
          */
         boolean takes(Request request, boolean unknown) {
             number++;
-            // A message is in no log: the group would say that it has not run, and it would be heard twice.
-            return unknown && sender != 0 && !request.spec().isReadOnly() && !request.spec().has(CommandFlag.PUBSUB);
+            return unknown && sender != 0 && !request.spec().isReadOnly();
         }
 
         /** @param args copied */
