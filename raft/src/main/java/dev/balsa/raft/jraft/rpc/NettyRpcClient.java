@@ -192,7 +192,8 @@ public final class NettyRpcClient implements RpcClient {
                 callback.complete(reply, error);
             };
         }
-        Call call = new Call(peer, type, type.repliesOnLoop(), answer, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+        Call call = new Call(peer, type, type.repliesOnLoop(), answer,
+                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
     }

@@ -139,7 +139,7 @@ final class Peer {
         send(call, 0);
     }
 
-    /** @param gatherNanos how long it may wait for others, see {@link SpareFollowers}; one that may not takes it along */
+    /** @param gatherNanos how long it may wait for others, see {@link SpareFollowers}, or until one may not */
     void send(Call call, long gatherNanos) throws RemotingException {
         askedNanos = System.nanoTime();
         if (call.frameBytes() - Frames.LENGTH_BYTES > frameMaxBytes()) {
