@@ -8,10 +8,12 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import cold, compare, datatypes, idle, large, machine, memory, report, soak
+from harness import cold, compare, cost, datatypes, idle, large, machine, memory, paced, ramp, report, soak, spanning
 from harness.targets import RedisTarget, TargetError
 
 ROOT = Path(__file__).resolve().parents[3]
+# By option: what is measured instead of speed, and has a table of its own.
+OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost}
 
 DESCRIPTION = """\
 Compares Balsa with redis-server on this machine. Both run at the same time; redis-benchmark loads them in turn
@@ -32,11 +34,14 @@ examples:
   bench --types --commands zadd,zrank    some of them, by how their names begin
   bench --idle --groups 3                what a cluster costs that nobody talks to
   bench --soak 30 --groups 1             half an hour of mixed load: memory, stalls, snapshots
-  bench --cold --scenario a              the first seconds after a start
+  bench --cold --scenario a              the first commands after a start, beside Redis
+  bench --ramp --commands set --pipelines 1   second by second: after a start, at a new leader
+  bench --half-load                      the longest replies at half of full speed
+  bench --two-groups                     commands with keys in two groups
   bench --scenario b --groups 9 --against-groups 1   what several groups cost
-  bench --redis ~/valkey/src/valkey-server   beside Valkey
+  bench --valkey valkey-server           beside Valkey, too
   bench --against ../before/balsa        this build beside another one
-  bench --against ./balsa --set 'feed-max-bytes 64mb'   what a directive costs
+  bench --cost 'feed-max-bytes 64mb' --cost 'backup-to DIR' --commands set   what directives cost
   bench --commands transaction --pipelines 1   WATCH, then MULTI, five SET, EXEC
   bench --memory --keys 1000000          bytes per key instead of speed
   bench --large --keys 10000000          many keys, huge values, a restart with them
@@ -63,9 +68,9 @@ def arguments():
     parser.add_argument("--memory", nargs="?", const="all", choices=["all", "types"],
                         help="measure memory per key, and per element of other data types, instead of speed; "
                         "'types': the latter only")
-    parser.add_argument("--large", action="store_true",
+    parser.add_argument("--large", nargs="?", const="all", choices=["all", "keys"],
                         help="ten times more: --keys keys (default: 10000000), collections as large, values of 1 MB, 10,000 clients; "
-                        "takes 2 GB of memory and 3 of disk")
+                        "'keys': the first only; takes 2 GB of memory and 3 of disk for 10 million")
     parser.add_argument("--types", action="store_true",
                         help="measure commands of the other data types, one process against one redis-server, "
                         "pipelines 1 and 16")
@@ -74,6 +79,14 @@ def arguments():
     parser.add_argument("--cold", action="store_true",
                         help="new servers for each run, and the first commands that they get: what the first seconds after a "
                         "start are like")
+    parser.add_argument("--ramp", action="store_true",
+                        help="speed second by second after a start and at a new leader, and the pause when all nodes are killed")
+    parser.add_argument("--warm-seconds", type=int, default=20,
+                        help="load for each process until it counts as warm; without --ramp at most (default: 20)")
+    parser.add_argument("--half-load", action="store_true", help="the longest replies at half of full speed")
+    parser.add_argument("--two-groups", action="store_true", help="how long commands take whose keys are in two groups")
+    parser.add_argument("--cost", action="append", default=[], metavar="'NAME VALUE'",
+                        help="what a directive costs: two equal servers or clusters have it in turn; DIR stands for a directory")
     parser.add_argument("--idle", action="store_true",
                         help="measure what an idle cluster costs, by process and kind of thread, instead of speed")
     parser.add_argument("--idle-seconds", type=int, default=60, help="length of a window of --idle (default: 60)")
@@ -92,18 +105,20 @@ def arguments():
     parser.add_argument("--balsa", type=Path, default=ROOT / "balsa", help="the launcher (default: %(default)s)")
     parser.add_argument("--redis", default=RedisTarget.program, metavar="PROGRAM",
                         help="another redis-server, or a valkey-server (default: %(default)s)")
+    parser.add_argument("--valkey", metavar="PROGRAM", help="a valkey-server, measured in the same run")
     parser.add_argument("--against", type=Path, metavar="LAUNCHER",
                         help="put another build of Balsa in Redis' place, by its launcher: what a change costs or gains")
     parser.add_argument("--against-groups", type=int, metavar="N",
                         help="put a cluster with N groups in Redis' place (scenario b): what more groups cost or gain")
     parser.add_argument("--set", action="append", default=[], metavar="'NAME VALUE'",
-                        help="a directive for Balsa, by CONFIG SET; with --against and the same build: what it costs")
+                        help="a directive for Balsa, by CONFIG SET")
     parser.add_argument("--self-test", action="store_true",
                         help="put a second redis-server in Balsa's place: ratios should be near 1.00")
     given = parser.parse_args()
     if given.quick:
         given.rounds = min(given.rounds, 2)
         given.requests //= 5
+        given.warm_seconds = min(given.warm_seconds, 3)
     if given.pipelines == "1,16,64" and (given.quick or given.types):
         given.pipelines = "1,16"
     if given.keys is None and given.large:
@@ -139,9 +154,9 @@ def main():
             idle.table(results, given, out)
         elif given.soak:
             results = soak.run(given, Path(directory), out)
-        elif given.large:
-            results = large.run(given, Path(directory), out)
-            large.table(results, out)
+        elif chosen := [module for option, module in OWN_TABLES.items() if getattr(given, option)]:
+            results = chosen[0].run(given, Path(directory), out)
+            chosen[0].table(results, out)
         elif given.types:
             results = datatypes.run(given, Path(directory), out)
         elif given.memory:

@@ -5,14 +5,18 @@ import io
 import statistics
 import subprocess
 import time
+from argparse import Namespace
 from contextlib import ExitStack
+from pathlib import Path
+from typing import TextIO
 
 from harness import transactions
 from harness.resp import Client
 from harness.targets import BalsaCluster, BalsaServer, RedisTarget, Target
 
 RUN_SECONDS_MAX = 900
-WARM_UP_COMMANDS = 500_000
+# A server that spends less of its time on it is warm.
+COMPILING_SHARE = 0.05
 # A transaction is seven commands and two round trips, and a Python program asks for it.
 TRANSACTIONS_FEWER_BY = 4
 TITLES = {
@@ -27,21 +31,33 @@ def run(given, directory, out):
     rows = []
     for scenario in ["a", "b"] if given.scenario == "all" else [given.scenario]:
         with ExitStack() as stack:
-            where = directory / scenario
-            redis = stack.enter_context(first_side(given, where, scenario))
-            balsa = stack.enter_context(other_side(given, where, scenario))
-            configure(balsa, given.set)
-            ways = {scenario + way: port for way, port in balsa.ways().items()}
-            # Transactions write keys of their own.
-            for target in () if given.commands == ["transaction"] else (redis, balsa):
-                print(f"Filling {target.name} with {given.keys:,} keys ...", file=out, flush=True)
-                with Client(target.load_port(), timeout=120) as client:
-                    client.fill(given.keys, given.value_bytes)
-            warm_up(given, redis, ways, out)
+            targets = [stack.enter_context(side) for side in sides(given, directory / scenario, scenario)]
+            configure(targets[-1], given.set)
+            fill(given, targets, out)
+            warm_up(given, [(target, way()) for target in targets for way in target.ways().values()], out)
             for command in given.commands:
                 for pipeline in given.pipelines:
-                    rows += point(given, redis, balsa, ways, command, pipeline, out)
+                    rows += point(given, targets, scenario, command, pipeline, out)
     return rows
+
+
+def peers(given: Namespace) -> dict[str, str]:
+    """Programs to compare with, by name."""
+    return {"redis": given.redis, "valkey": given.valkey} if given.valkey else {"redis": given.redis}
+
+
+def sides(given: Namespace, where: Path, scenario: str) -> list[Target]:
+    """What Balsa is compared with, Valkey if it was asked for, and Balsa."""
+    valkey = [RedisTarget(where, 0 if scenario == "a" else 2, name="valkey", program=given.valkey)] if given.valkey else []
+    return [first_side(given, where, scenario), *valkey, other_side(given, where, scenario)]
+
+
+def fill(given: Namespace, targets: list[Target], out: TextIO) -> None:
+    # Transactions write keys of their own.
+    for target in [] if given.commands == ["transaction"] else targets:
+        print(f"Filling {target.name} with {given.keys:,} keys ...", file=out, flush=True)
+        with Client(target.load_port(), timeout=120) as client:
+            client.fill(given.keys, given.value_bytes)
 
 
 def configure(target: Target, lines: list[str]) -> None:
@@ -73,14 +89,19 @@ def balsa_side(given, where, scenario, launcher, name):
     return BalsaCluster(where, launcher, groups=given.groups or 1, name=name)
 
 
-def warm_up(given, redis, ways, out):
-    """A JVM compiles what it runs often, so the first seconds say nothing. Redis gets the same."""
+def warm_up(given: Namespace, ports: list[tuple[Target, int]], out: TextIO) -> None:
+    """A JVM compiles what it runs often, so each server is loaded until it does so no more."""
     print("Warming up ...", file=out, flush=True)
-    for command in given.commands:
-        for pipeline in sorted(set(given.pipelines)):
-            least = WARM_UP_COMMANDS if pipeline > 1 else WARM_UP_COMMANDS // 10
-            for port in [way() for way in redis.ways().values()] + [way() for way in ways.values()]:
-                load(given, port, command, pipeline, max(least, asked(given, command, 1)))
+    for target, port in ports:
+        deadline = time.monotonic() + given.warm_seconds * len(target.names())
+        while True:
+            before = target.usage()
+            for command in given.commands:
+                for pipeline in sorted(set(given.pipelines)):
+                    load(given, port, command, pipeline, max(1, asked(given, command, pipeline) // 2))
+            used = target.usage().since(before)
+            if used.micros_without_compiler >= (1 - COMPILING_SHARE) * used.cpu_micros or isinstance(target, RedisTarget) or time.monotonic() > deadline:
+                break
 
 
 def asked(given, command, pipeline):
@@ -90,15 +111,17 @@ def asked(given, command, pipeline):
     return given.requests * (1 if pipeline == 1 else 5)
 
 
-def point(given, redis, balsa, ways, command, pipeline, out):
+def point(given, targets, scenario, command, pipeline, out):
     """Alternates between the sides; a row for each way to reach Balsa."""
     requests = asked(given, command, pipeline)
-    sides = {"redis" + way: (redis, port) for way, port in redis.ways().items()}
-    sides.update({way: (balsa, port) for way, port in ways.items()})
-    runs = {side: [] for side in sides}
+    redis, *valkey, balsa = targets
+    ways = {scenario + way: (balsa, port) for way, port in balsa.ways().items()}
+    loaded = {"redis" + way: (redis, port) for way, port in redis.ways().items()}
+    loaded.update({"valkey": (one, one.load_port) for one in valkey}, **ways)
+    runs = {side: [] for side in loaded}
     error = {}
     for number in range(1, given.rounds + 1):
-        for side, (target, port) in sides.items():
+        for side, (target, port) in loaded.items():
             progress(f"  {command} pipeline {pipeline}, round {number} of {given.rounds}, {side}", out)
             one = measured(given, target, port(), command, pipeline, requests)
             if "error" in one:
@@ -110,10 +133,12 @@ def point(given, redis, balsa, ways, command, pipeline, out):
     for way in ways:
         first = "redis-front" if way == "b-front" and "redis-front" in runs else "redis"
         row = {"scenario": TITLES[way], "command": command, "pipeline": pipeline, "requests": requests, "beside": redis.name,
-               "error": error.get(first) or error.get(way), "redis_runs": runs[first], "balsa_runs": runs[way]}
+               "error": error.get(first) or error.get(way) or error.get("valkey"), "redis_runs": runs[first], "balsa_runs": runs[way]}
         if runs[first] and runs[way]:
             row["redis"] = medians(runs[first])
             row["balsa"] = medians(runs[way])
+        if runs.get("valkey"):
+            row.update(valkey=medians(runs["valkey"]), valkey_runs=runs["valkey"])
         rows.append(row)
     return rows
 
@@ -153,10 +178,13 @@ def load(given, port, command, pipeline, requests):
     return run_benchmark(given, port, pipeline, requests, given.keys, ["-t", command, "-d", str(given.value_bytes)])
 
 
+def benchmark_words(given: Namespace, port: int, pipeline: int, requests: int, distinct: int) -> list[str]:
+    return ["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "-c", str(given.clients), "-P", str(pipeline), "-n", str(requests), "-r", str(distinct)]
+
+
 def run_benchmark(given, port, pipeline, requests, distinct, what):
     """Runs redis-benchmark once with a test or a command of ours."""
-    words = ["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "-c", str(given.clients), "-P", str(pipeline),
-             "-n", str(requests), "-r", str(distinct), "--csv", "--precision", "3"] + what
+    words = benchmark_words(given, port, pipeline, requests, distinct) + ["--csv", "--precision", "3"] + what
     try:
         done = subprocess.run(words, capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
     except subprocess.TimeoutExpired:

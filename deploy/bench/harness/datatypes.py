@@ -5,10 +5,11 @@ import random
 import statistics
 from contextlib import ExitStack
 
-from harness.compare import WARM_UP_COMMANDS, load, other_side, progress, run_benchmark
+from harness.compare import load, other_side, progress, run_benchmark
 from harness.resp import Client, ReplyError, encode
 from harness.targets import RedisTarget
 
+WARM_UP_COMMANDS = 500_000
 BATCH = 500
 FIRST_COMMANDS = 2_000
 WARM_UP_SECONDS = {"redis": 0.5, "balsa": 4.0}  # a JVM compiles what has run ten thousand times

@@ -1,16 +1,17 @@
 """Ten times more: many keys, huge collections, long values and many clients, on one server after the other."""
 
+import shutil
 import subprocess
 import time
 from argparse import Namespace
 from pathlib import Path
 from typing import Any, TextIO
 
-from harness import memory
+from harness import compare, memory
 from harness.datatypes import send
 from harness.resp import Client
 from harness.soak import Probe
-from harness.targets import BalsaServer, RedisTarget, Target
+from harness.targets import RedisTarget, Target
 
 VALUE_BYTES = 64
 LONG_BYTES = 1_000_000
@@ -23,13 +24,12 @@ COLLECTIONS = ("member of a sorted set (16 bytes)", "member of a set (16 bytes)"
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     """Rows of a name and a figure for each side."""
     figures: dict[str, dict[str, float]] = {}
-    for side in ("redis", "balsa"):
-        target: Target = (RedisTarget(directory, 0, name=side) if side == "redis" or given.self_test
-                          else BalsaServer(directory, given.balsa))
+    for target in compare.sides(given, directory, "a"):
         with target:
             for name, figure in measure(given, target):
-                figures.setdefault(name, {})[side] = figure
-                print(f"  {side:<6} {name:<58}{figure:>14,.1f}", file=out, flush=True)
+                figures.setdefault(name, {})[target.name] = figure
+                print(f"  {target.name:<6} {name:<58}{figure:>14,.1f}", file=out, flush=True)
+        shutil.rmtree(target.directory)
     return [{"name": name, **sides, "error": None} for name, sides in figures.items()]
 
 
@@ -53,6 +53,8 @@ def measure(given: Namespace, target: Target):
         if client.call("DBSIZE") < given.keys:
             raise ValueError("keys are missing after the restart")
         client.call("FLUSHALL")
+    if given.large == "keys":
+        return
     yield from collections(given, target)
     yield f"SET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "set", 10, LONG_REQUESTS, LONG_BYTES)
     yield f"GET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "get", 10, LONG_REQUESTS, LONG_BYTES)
@@ -119,8 +121,9 @@ def rate(target: Target, command: str, clients: int, requests: int, value_bytes:
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
-    line = "{:<58}{:>14}{:>14}{:>8}"
-    print("\n" + line.format("", "redis", "balsa", "ratio"), file=out)
+    sides = [key for key in rows[0] if key not in ("name", "error")]
+    line = "{:<58}" + "{:>14}" * len(sides) + "{:>8}"
+    print("\n" + line.format("", *sides, "ratio"), file=out)
     for row in rows:
-        redis, balsa = row["redis"], row["balsa"]
-        print(line.format(row["name"], f"{redis:,.1f}", f"{balsa:,.1f}", f"{balsa / redis:.2f}" if redis else "-"), file=out)
+        first = row[sides[0]]
+        print(line.format(row["name"], *(f"{row[side]:,.1f}" for side in sides), f"{row['balsa'] / first:.2f}" if first else "-"), file=out)

@@ -49,6 +49,7 @@ def facts(where, given):
         "kernel": platform.release(),
         "filesystem": f"{filesystem(where)} ({where})",
         "redis": _first_line([given.redis, "--version"]),
+        "valkey": _first_line([given.valkey, "--version"]) if given.valkey else "",
         "balsa": "a second redis-server (self test)" if given.self_test
                  else _first_line([str(given.balsa), "--version"]),
         "clients": given.clients,

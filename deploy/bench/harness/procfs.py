@@ -22,6 +22,11 @@ class Usage:
     def cpu_micros(self):
         return self.user_micros + self.system_micros
 
+    @property
+    def micros_without_compiler(self) -> float:
+        """Of the threads that are there, but for those of a JVM that make code."""
+        return sum(micros for name, (micros, _) in self.threads.items() if not name.endswith("CompilerThre"))
+
     def since(self, before):
         """What was used after `before`. Threads that ended in between are missing in switches, not in CPU time."""
         threads = {}

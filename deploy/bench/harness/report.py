@@ -2,9 +2,10 @@
 
 
 def heading(facts, loaded, out):
+    valkey = f"\nValkey     {facts['valkey']}" if facts["valkey"] else ""
     print(f"""Machine    {facts['cores']} cores, {facts['cpu']}, {facts['memory_gib']} GiB, Linux {facts['kernel']}
 Disk       {facts['filesystem']}
-Redis      {facts['redis']}
+Redis      {facts['redis']}{valkey}
 Balsa      {facts['balsa']}""", file=out)
     if loaded:
         print(f"Load       redis-benchmark on the same machine: {facts['clients']} connections, {facts['keys']:,} keys, "
@@ -26,12 +27,14 @@ def table(rows, given, out):
         else:
             redis, balsa = row["redis"], row["balsa"]
             print(line.format(*first, row["beside"], *numbers(redis)), file=out)
+            if "valkey" in row:
+                print(line.format("", "", "", "valkey", *numbers(row["valkey"])), file=out)
             print(line.format("", "", "", "balsa", *numbers(balsa)), file=out)
             print(line.format("", "", "", "ratio", *ratios(redis, balsa)), file=out)
         if row["error"]:
             print(f"  {row['error']}", file=out)
     print("""
-ratio = balsa / what it stands beside. More is better for commands per second; less is better for all others.
+ratio = balsa / the first of its lines. More is better for commands per second; less is better for all others.
 p50, p99: half, and 99 of 100, of the commands were answered within this time, as the client sees it.
 worst: the longest that any command of all rounds took; redis-benchmark counts to 3000 ms.""", file=out)
     for row in rows:

@@ -81,8 +81,8 @@ class Target:
         del pid
         return ""
 
-    def usage(self):
-        return procfs.usage(self.names())
+    def usage(self, precise: bool = False) -> procfs.Usage:
+        return procfs.usage(self.names(), precise)
 
     def rss_bytes(self):
         return procfs.rss_bytes(self.names())
@@ -115,8 +115,9 @@ class RedisTarget(Target):
 
     program = "redis-server"
 
-    def __init__(self, directory, replicas, persistent=True, name="redis"):
+    def __init__(self, directory, replicas, persistent=True, name="redis", program=None):
         self.name = name
+        self.program = program or RedisTarget.program
         super().__init__(directory)
         self.replicas = replicas
         self.persistent = persistent
@@ -195,6 +196,14 @@ class BalsaCluster(Target):
         with Client(self.port + 101) as client:
             leader = client.call("CLUSTER", "SLOTS")[0][2][1]
         return leader - 100 if leader > self.port + 100 else leader
+
+    def node_pids(self) -> dict[int, int]:
+        """By number."""
+        return {int(name[5:]): pid for pid, name in self.names().items() if name.startswith("node ")}
+
+    def leader_pid(self) -> int:
+        """Of the first group."""
+        return self.node_pids()[self.load_port() - self.port]
 
     def front_port(self):
         return self.port

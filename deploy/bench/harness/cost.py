@@ -1,0 +1,69 @@
+"""What a directive costs, to a percent or two: finer than two JVMs differ, so each of two equal servers has it in turn."""
+
+import math
+import statistics
+import time
+from argparse import Namespace
+from pathlib import Path
+from typing import Any, TextIO
+
+from harness import compare
+from harness.resp import Client
+from harness.targets import Target, TargetError
+
+
+def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
+    """A row for each directive, command and pipeline."""
+    scenario = "a" if given.scenario == "a" else "b"
+    with (compare.balsa_side(given, directory, scenario, given.balsa, "first") as first,
+          compare.balsa_side(given, directory, scenario, given.balsa, "second") as second):
+        compare.fill(given, [first, second], out)
+        compare.warm_up(given, [(target, port(target)) for target in (first, second)], out)
+        rows = []
+        for line in given.cost:
+            for command in given.commands:
+                for pipeline in given.pipelines:
+                    halves = [half(given, one, other, line, command, pipeline) for one, other in ((first, second), (second, first))]
+                    ratios = {key: math.sqrt(halves[0][key] * halves[1][key]) for key in halves[0]}
+                    rows.append({"directive": line, "command": command, "pipeline": pipeline, "halves": halves, **ratios, "error": None})
+        return rows
+
+
+def port(target: Target) -> int:
+    return list(target.ways().values())[-1]()
+
+
+def half(given: Namespace, changed: Target, plain: Target, line: str, command: str, pipeline: int) -> dict[str, float]:
+    """Ratios of the server with the directive to the one without. DIR in its value stands for a directory of that server."""
+    name, value = line.split(maxsplit=1)
+    with Client(port(changed)) as client:
+        before = client.call("CONFIG", "GET", name)
+    if not before:
+        raise TargetError(f"there is no directive {name}")
+    compare.configure(changed, [f"{name} {value.replace('DIR', str(changed.directory / name))}"])
+    requests = compare.asked(given, command, pipeline)
+    # What it does once is not what it costs: a first copy, buffers that fill, code that is compiled.
+    time.sleep(1)
+    for target in changed, plain:
+        compare.load(given, port(target), command, pipeline, 5 * requests)
+    begun = changed.usage(precise=True), plain.usage(precise=True)
+    pairs = []
+    for _ in range(given.rounds):
+        pair = [compare.load(given, port(target), command, pipeline, requests) for target in (changed, plain)]
+        for one in pair:
+            if "error" in one:
+                raise TargetError(one["error"])
+        pairs.append(pair)
+    # Of all rounds together, because some work is done while the other server has its turn.
+    used = [target.usage(precise=True).since(usage).micros_without_compiler for target, usage in zip((changed, plain), begun)]
+    with Client(port(changed)) as client:
+        client.call("CONFIG", "SET", name, before[1])
+    return {"cpu": used[0] / used[1], **{key: statistics.median(one[key] / other[key] for one, other in pairs) for key in ("per_second", "p99_millis")}}
+
+
+def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    line = "{:<34}{:<5}{:>5}{:>14}{:>8}{:>8}"
+    print("\n" + line.format("with, as a ratio to without", "cmd", "pipe", "commands /s", "p99", "CPU"), file=out)
+    for row in rows:
+        print(line.format(row["directive"], row["command"].upper(), row["pipeline"], *(f"{row[key]:.3f}" for key in ("per_second", "p99_millis", "cpu"))),
+              file=out)

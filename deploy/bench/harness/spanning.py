@@ -1,0 +1,64 @@
+"""How long a command takes whose keys are in two groups, beside the same command in one."""
+
+import itertools
+import statistics
+import time
+from argparse import Namespace
+from pathlib import Path
+from typing import Any, TextIO
+
+from harness.resp import Client
+from harness.targets import BalsaCluster
+
+SWAP = "local a, b = redis.call('GET', KEYS[1]), redis.call('GET', KEYS[2]) redis.call('SET', KEYS[1], b) redis.call('SET', KEYS[2], a)"
+COMMANDS = {
+    "MSET": ("MSET", "{a}", "{value}", "{b}", "{value}"),
+    "COPY": ("COPY", "{a}", "{b}", "REPLACE"),
+    "a script that swaps two values": ("EVAL", SWAP, "2", "{a}", "{b}"),
+    "SUNION": ("SUNION", "{a}:set", "{b}:set"),
+}
+REQUESTS_FEWER_BY = 200
+WARM_UP_ROUNDS = 5
+
+
+def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
+    """A row for each command. One connection to the front asks each in turn."""
+    with BalsaCluster(directory, given.balsa, groups=given.groups or 3) as target, Client(target.front_port()) as client:
+        first, second = tags(target)
+        value = "x" * given.value_bytes
+        places = {"one": {"a": first + "a", "b": first + "b"}, "two": {"a": first + "c", "b": second + "d"}}
+        for keys in places.values():
+            for key in keys.values():
+                client.call("SET", key, value)
+                client.call("SADD", key + ":set", value)
+        asked = {(name, place): [word.format(value=value, **keys) for word in words] for name, words in COMMANDS.items() for place, keys in places.items()}
+        asked["commit", ""] = ["SET", first, value]
+        print("Warming up ...", file=out, flush=True)
+        count = max(1, given.requests // REQUESTS_FEWER_BY)
+        rounds = [{what: millis(client, words, count) for what, words in asked.items()} for _ in range(WARM_UP_ROUNDS + given.rounds)]
+    middle = {what: statistics.median(one[what] for one in rounds[WARM_UP_ROUNDS:]) for what in asked}
+    return [{"command": name, "one": middle[name, "one"], "two": middle[name, "two"], "commit": middle["commit", ""], "error": None} for name in COMMANDS]
+
+
+def tags(target: BalsaCluster) -> list[str]:
+    """Hash tags of the first two groups."""
+    with Client(target.port + 101) as client:
+        return [next(tag for tag in (f"{{{i}}}" for i in itertools.count()) if first <= client.call("CLUSTER", "KEYSLOT", tag) <= last)
+                for first, last, *_ in sorted(client.call("CLUSTER", "SLOTS"))[:2]]
+
+
+def millis(client: Client, words: list[str], count: int) -> float:
+    taken = []
+    for _ in range(count):
+        begun = time.perf_counter()
+        client.call(*words)
+        taken.append((time.perf_counter() - begun) * 1000)
+    return statistics.median(taken)
+
+
+def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    line = "{:<34}{:>14}{:>15}{:>22}"
+    print(f"\nMedians. A SET, which is one commit, takes {rows[0]['commit']:.2f} ms.\n", file=out)
+    print(line.format("", "one group ms", "two groups ms", "two groups, in SETs"), file=out)
+    for row in rows:
+        print(line.format(row["command"], f"{row['one']:.2f}", f"{row['two']:.2f}", f"{row['two'] / row['commit']:.1f}"), file=out)
