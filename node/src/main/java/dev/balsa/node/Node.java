@@ -13,11 +13,12 @@ import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.export.SlotsUsed;
 import dev.balsa.node.feed.Feeds;
 import dev.balsa.node.files.DumpNote;
+import dev.balsa.node.lending.LoanSteward;
 import dev.balsa.node.mirror.Mirror;
 import dev.balsa.node.mirror.Moments;
-import dev.balsa.node.lending.LoanSteward;
 import dev.balsa.node.moving.GroupSteward;
 import dev.balsa.node.moving.Groups;
+import dev.balsa.node.moving.MigrationCommands;
 import dev.balsa.node.moving.RedisOrders;
 import dev.balsa.node.moving.ReplicaSteward;
 import dev.balsa.node.moving.SlotMoves;
@@ -287,7 +288,7 @@ final class Node implements AutoCloseable {
     }
 
     private Groups allGroups() {
-        return new Groups(identity.leaders(), routes::backend, loops.next(),
+        return new Groups(identity.leaders(), group -> routes.backend(group), loops.next(),
                 () -> groupSettings.syncsEachBatch() && !feeds.areOn());
     }
 
@@ -345,10 +346,11 @@ final class Node implements AutoCloseable {
     }
 
     private List<AdminRow> moreCommands() {
-        return Stream.concat(Stream.of(new AdminRow("balsa|at", this::at), feeds.row(),
+        List<AdminRow> own = List.of(new AdminRow("balsa|at", this::at), feeds.row(),
                 new AdminRow("cluster|failover", this::failover), new AdminRow("cluster|forget", this::forget),
-                new AdminRow("cluster|meet", this::meet)),
-                mirror.table().stream()).toList();
+                new AdminRow("cluster|meet", this::meet));
+        return Stream.of(own, mirror.table(), new MigrationCommands(view, groups.getFirst(), allGroups()).table())
+                .flatMap(List::stream).toList();
     }
 
     private void failover(AdminCall call) {

@@ -26,8 +26,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code balsa train}: a whole cluster and a server alone, all in this process, work for some seconds. The launcher runs
- * it with a JVM that writes down which classes and methods that takes, and starts servers with the record from then on.
+ * {@code balsa train}: a whole cluster and a server alone, all in this process, work for some seconds. The launcher
+ * runs it with a JVM that writes down which classes and methods that takes, and starts servers with the record.
  */
 @Command(
         name = "train",
@@ -47,7 +47,8 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory("balsa-train");
         try {
-            UpFiles files = UpFiles.open(new UpOptions(NODES, 1, freePort(PORT_FIRST), "127.0.0.1", directory, false, false));
+            UpFiles files = UpFiles.open(
+                    new UpOptions(NODES, 1, freePort(PORT_FIRST), "127.0.0.1", directory, false, false));
             List<NodeConfig> configs = new ArrayList<>();
             for (int i = 1; i <= NODES; i++) {
                 String data = files.options().nodeDirectory(i).toString();

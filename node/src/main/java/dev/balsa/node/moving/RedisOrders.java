@@ -50,7 +50,7 @@ public final class RedisOrders {
         boolean known = call.args().count() == 2
                 || call.args().count() == 3 && List.of("force", "takeover").contains(call.word(2));
         List<Integer> followed = new ClusterCommands(view).followed();
-        if (refuses(call)) {
+        if (refuses(view, call)) {
             return;
         }
         if (!known) {
@@ -67,7 +67,7 @@ public final class RedisOrders {
         }
     }
 
-    private boolean refuses(AdminCall call) {
+    static boolean refuses(ClusterView view, AdminCall call) {
         if (!view.clusterEnabled()) {
             call.reply().error("ERR This instance has cluster support disabled");
         }
@@ -126,7 +126,7 @@ public final class RedisOrders {
     // CLUSTER FORGET node-id: redis-cli says it to each node that stays.
     public void forget(AdminCall call) {
         String id = call.args().text(2);
-        if (refuses(call)) {
+        if (refuses(view, call)) {
             return;
         }
         if (id.equals(view.nodeId())) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the target for it. Used by one thread at a time.
  */
 final class SlotSender {
+    static final String MAY_NOT_MOVE = "slots move only while appendfsync is 'always' and feed-max-bytes 0";
     private static final long STEP_BYTES = 64L << 20;
     private static final int ATTEMPTS_BITS = 20;
     private static final int PAUSE_MILLIS = 10;
@@ -60,7 +61,7 @@ final class SlotSender {
             return false;
         }
         if (!groups.mayMove().getAsBoolean()) {
-            throw new IOException("slots move only while appendfsync is 'always' and feed-max-bytes 0");
+            throw new IOException(MAY_NOT_MOVE);
         }
         // Numbers of a term are this leader's alone, and grow.
         SlotStep step = new SlotStep(group, groups, next.get(), term << ATTEMPTS_BITS | ++attempts);

@@ -135,7 +135,7 @@ class CommandTableTest {
     }
 
     @Test
-    void rows_that_are_not_in_redis_7_0_are_of_7_2_or_field_expiry_or_our_own() throws IOException {
+    void rows_that_are_not_in_redis_7_0_are_of_later_versions_or_our_own() throws IOException {
         RedisServer.require();
         Map<String, CommandSpec> theirs = theirSpecs();
         Set<String> more = new TreeSet<>();
@@ -145,9 +145,11 @@ class CommandTableTest {
                 more.add(name);
             }
         }
-        assertThat(more).containsExactly("client|no-touch", "client|setinfo", "cluster|myshardid", "delex", "digest",
-                "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
-                "hpexpiretime", "hpttl", "hsetex", "httl", "msetex", "script|show", "waitaof", "xackdel", "xdelex");
+        assertThat(more).containsExactly("client|no-touch", "client|setinfo", "cluster|cancelslotmigrations",
+                "cluster|getslotmigrations", "cluster|migrateslots", "cluster|migration", "cluster|myshardid", "delex",
+                "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire",
+                "hpexpireat", "hpexpiretime", "hpttl", "hsetex", "httl", "msetex", "script|show", "waitaof", "xackdel",
+                "xdelex");
     }
 
     @Test

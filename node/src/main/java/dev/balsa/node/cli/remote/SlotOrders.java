@@ -1,5 +1,6 @@
 package dev.balsa.node.cli.remote;
 
+import dev.balsa.node.moving.SlotsShown;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -28,15 +29,6 @@ public final class SlotOrders {
         this.access = access;
     }
 
-    /**
-     * What a group says of its slots.
-     *
-     * @param held none if none has ever moved: then the map is right
-     * @param ordered that are still to go elsewhere
-     * @param underWay those that arrive or leave now
-     */
-    private record State(BitSet held, BitSet ordered, BitSet underWay) {}
-
     /** The slots by the groups that have them now, but for the target. */
     private static List<ClusterMap.Group> sources(ClusterMap map, int target) {
         ClusterMap.Group _ = Leading.group(map, target);
@@ -47,7 +39,7 @@ public final class SlotOrders {
     public List<String> plan(BitSet slots, int target) throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         for (ClusterMap.Group group : sources(reports.get().map(), target)) {
-            BitSet held = state(group).held;
+            BitSet held = state(group).held();
             held.and(slots);
             if (!held.isEmpty()) {
                 lines.add("group " + group.id() + " would send " + held.cardinality() + " slots to group " + target
@@ -88,9 +80,9 @@ public final class SlotOrders {
             int left = 0;
             boolean mapped = true;
             for (ClusterMap.Group group : map.groups()) {
-                State state = state(group);
-                left += state.ordered.cardinality();
-                mapped &= state.underWay.isEmpty() && state.held.equals(group.slotSet());
+                SlotsShown state = state(group);
+                left += state.ordered();
+                mapped &= state.coming().isEmpty() && state.leaving().isEmpty() && state.held().equals(group.slotSet());
             }
             if (left == 0 && mapped) {
                 return true;
@@ -110,7 +102,7 @@ public final class SlotOrders {
     SortedMap<Integer, BitSet> held(ClusterMap map) throws IOException, InterruptedException {
         TreeMap<Integer, BitSet> held = new TreeMap<>();
         for (ClusterMap.Group group : map.groups()) {
-            held.put(group.id(), state(group).held);
+            held.put(group.id(), state(group).held());
         }
         return held;
     }
@@ -119,25 +111,13 @@ public final class SlotOrders {
     int left(ClusterMap map) throws IOException, InterruptedException {
         int left = 0;
         for (ClusterMap.Group group : map.groups()) {
-            left += state(group).ordered.cardinality();
+            left += state(group).ordered();
         }
         return left;
     }
 
-    private State state(ClusterMap.Group group) throws IOException, InterruptedException {
-        if (!(ask(group, "SHOW") instanceof RespReply.Array(List<RespReply> items)) || items.size() < 4) {
-            throw new IOException("an answer that was not expected");
-        }
-        List<String> words = items.stream()
-                .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "").toList();
-        BitSet underWay = Slots.parse(words.get(2));
-        underWay.or(Slots.parse(words.get(3)));
-        BitSet ordered = new BitSet();
-        for (int i = 5; i < words.size(); i += 2) {
-            ordered.or(Slots.parse(words.get(i)));
-        }
-        BitSet held = words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1));
-        return new State(held, ordered, underWay);
+    private SlotsShown state(ClusterMap.Group group) throws IOException, InterruptedException {
+        return SlotsShown.of(group, ask(group, "SHOW"));
     }
 
     private RespReply ask(ClusterMap.Group group, String... words) throws IOException, InterruptedException {

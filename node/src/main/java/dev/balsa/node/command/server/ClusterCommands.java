@@ -17,7 +17,8 @@ import java.util.List;
 
 /** CLUSTER and the commands around it: the node's administration and the front serve them, or refuse them. */
 public final class ClusterCommands {
-    private static final String SLOTS = "slots always belong to a group, and go by balsa cluster move SLOTS --to GROUP";
+    private static final String SLOTS = "slots always belong to a group, and go by balsa cluster move SLOTS --to GROUP,"
+            + " or CLUSTER MIGRATION IMPORT";
     private static final String REMOVE = "a node is taken out by balsa cluster remove NODE";
     private static final String PLACES = "the cluster places replicas itself: balsa cluster replicas N";
     private static final String EPOCHS = "epochs are Raft terms. There is nothing to bump";
@@ -28,6 +29,8 @@ public final class ClusterCommands {
                     fixed(SLOTS, "addslots", -3, "3.0.0"),
                     fixed(SLOTS, "addslotsrange", -4, "7.0.0"),
                     fixed(EPOCHS, "bumpepoch", 2, "3.0.0").tips("nondeterministic_output"),
+                    elsewhere("cancelslotmigrations", 2, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
+                            .doc("9.0.0", "O(N), N = groups", "Ends the moves of slots that were ordered here."),
                     elsewhere("count-failure-reports", 3, ADMIN, STALE).of("cluster")
                             .tips("nondeterministic_output")
                             .doc("3.0.0", "O(1)",
@@ -47,6 +50,8 @@ public final class ClusterCommands {
                     elsewhere("getkeysinslot", 4, STALE).of("cluster").tips("nondeterministic_output")
                             .syntax("slot:integer count:integer")
                             .doc("3.0.0", "O(N), N = keys replied", "Replies with names of keys of a hash slot."),
+                    elsewhere("getslotmigrations", 2, ADMIN, STALE).of("cluster").tips("nondeterministic_output")
+                            .doc("9.0.0", "O(N), N = groups", "Lists the moves of slots that were ordered here."),
                     elsewhere("help", 2, LOADING, STALE).of("cluster")
                             .doc("5.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("info", 2, STALE).of("cluster").tips("nondeterministic_output")
@@ -59,6 +64,13 @@ public final class ClusterCommands {
                     elsewhere("meet", -4, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
                             .syntax("ip:string port:integer [cluster-bus-port:integer^4.0.0]")
                             .doc("3.0.0", "O(1)", "Has a server alone without keys join a cluster."),
+                    elsewhere("migrateslots", -7, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
+                            .syntax("move=(SLOTSRANGE range=(start-slot:integer end-slot:integer)... NODE node-id)...")
+                            .doc("9.0.0", "O(N), N = groups", "Moves slots to a group that a node leads."),
+                    elsewhere("migration", -3, ADMIN, STALE, NO_ASYNC_LOADING).of("cluster")
+                            .syntax("subcommand=(IMPORT range=(start-slot:integer end-slot:integer)... | CANCEL "
+                                    + "cancelled=(ID task-id | ALL) | STATUS shown=(ID task-id | ALL))")
+                            .doc("8.4.0", "O(N), N = groups", "Moves slots to a group that this node leads."),
                     elsewhere("myid", 2, STALE).of("cluster")
                             .doc("3.0.0", "O(1)", "Replies with the id of the node."),
                     elsewhere("myshardid", 2, STALE).of("cluster").tips("nondeterministic_output")

@@ -112,10 +112,20 @@ public final class Senders {
         private boolean repeats(long number, byte[] reply, int size) {
             int more = (int) INT.get(bytes, last + MORE_AT) + 1;
             if ((int) INT.get(bytes, last + SIZE_AT) != size || (long) LONG.get(bytes, last) + more != number
-                    || size > 0 && !Arrays.equals(bytes, last + HEAD, last + HEAD + size, reply, 0, size)) {
+                    || !equalsLast(reply, size)) {
                 return false;
             }
             INT.set(bytes, last + MORE_AT, more);
+            return true;
+        }
+
+        /** Nearly all are a few bytes, for which the JDK's comparison takes longer than a loop. */
+        private boolean equalsLast(byte[] reply, int size) {
+            for (int i = 0; i < size; i++) {
+                if (bytes[last + HEAD + i] != reply[i]) {
+                    return false;
+                }
+            }
             return true;
         }
 
