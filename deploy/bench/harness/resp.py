@@ -46,13 +46,12 @@ class Client:
         lines = self.call("INFO", section).decode(errors="replace").splitlines()
         return dict(line.split(":", 1) for line in lines if ":" in line)
 
-    def fill(self, keys, value_bytes, batch=500):
+    def fill(self, keys, value_bytes, batch=5000):
         """Sets key:000000000000 and so on, which are the keys that redis-benchmark -r uses."""
-        value = b"x" * value_bytes
+        command = b"*3\r\n$3\r\nSET\r\n$16\r\nkey:%%012d\r\n$%d\r\n%s\r\n" % (value_bytes, b"x" * value_bytes)
         for first in range(0, keys, batch):
             count = min(batch, keys - first)
-            self.socket.sendall(b"".join(
-                encode((b"SET", b"key:%012d" % key, value)) for key in range(first, first + count)))
+            self.socket.sendall(b"".join(command % key for key in range(first, first + count)))
             if self.file.peek(5)[:1] == b"+" and self.file.read(5 * count) == b"+OK\r\n" * count:
                 continue
             raise self.reply() if self.file.peek(1)[:1] == b"-" else ReplyError("not every SET was answered with OK")

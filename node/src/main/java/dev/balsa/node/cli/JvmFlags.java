@@ -62,8 +62,10 @@ final class JvmFlags {
             command.add("-XX:AOTCache=" + archive);
             command.addAll(List.of("-XX:+VerifySharedSpaces", "-Xlog:aot=off", "-Xlog:cds=off"));
             if (Runtime.version().feature() == 25) {
-                // No other version has this flag.
-                command.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+AOTCompileEagerly"));
+                // No other version has these flags. The launcher says what they are for.
+                command.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+AOTCompileEagerly",
+                        "-XX:+UnlockDiagnosticVMOptions", "-XX:Tier0ProfileDelayFactor=1",
+                        "-XX:Tier2ProfileDelayFactor=10"));
             }
         } else if (archive != null) {
             command.add("-XX:SharedArchiveFile=" + archive.replaceFirst("server([^/]*)$", "node$1"));
