@@ -146,16 +146,18 @@ public final class MessageOrder implements Checker {
     private static List<Span> breaks(History history) {
         List<Span> breaks = new ArrayList<>();
         Map<String, Long> open = new HashMap<>();
+        Map<String, Long> begun = new HashMap<>();
         for (Op op : history.faults()) {
             String name = op.f().startsWith("heal-") ? op.f().substring("heal-".length()) : op.f();
             if (HARMLESS.contains(name)) {
                 continue;
             }
             if (op.f().equals(name)) {
-                open.putIfAbsent(name, op.nanos());
+                begun.put(name, open.computeIfAbsent(name, _ -> op.nanos()));
             } else {
-                Long from = open.remove(name);
-                breaks.add(new Span(from == null ? 0 : from, op.nanos() + EXCUSED_NANOS));
+                // Healed twice: when processes are started, and when they serve, which may be many seconds later.
+                open.remove(name);
+                breaks.add(new Span(begun.getOrDefault(name, 0L), op.nanos() + EXCUSED_NANOS));
             }
         }
         open.values().forEach(from -> breaks.add(new Span(from, Long.MAX_VALUE)));

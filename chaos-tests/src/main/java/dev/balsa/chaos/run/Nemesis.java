@@ -100,6 +100,7 @@ final class Nemesis implements Runnable {
                 }
                 // A slow machine takes its time to start nodes: one that is always broken shows nothing.
                 arena.awaitAnswer(ANSWER_MAX_SECONDS);
+                chosen.forEach(fault -> note("heal-" + fault.name(), "a node serves"));
                 calm.begins(Instant.now());
             }
         } catch (InterruptedException e) {

@@ -62,6 +62,20 @@ class MessageOrderTest {
                 .as("links are not yet open again").isEmpty();
     }
 
+    @Test
+    void links_have_their_time_from_when_nodes_serve_again() {
+        String[] lost = {"1@20000 invoke listen", "1@20001 ok listen {:session 5, :messages []}",
+            "0@20010 invoke publish 1", "0@20011 ok publish [1 10]", "1@50000 invoke listen",
+            "1@50001 ok listen {:session 5, :messages []}"};
+        assertThat(found(MESSAGES, insert(lost, 0, "n@0 info kill", "n@5000 info heal-kill", "n@6000 info heal-kill")))
+                .containsExactly("lost");
+        assertThat(found(MESSAGES, insert(lost, 0, "n@0 info kill", "n@5000 info heal-kill", "n@15000 info heal-kill")))
+                .as("they took ten seconds to start").isEmpty();
+        assertThat(found(MESSAGES,
+                insert(lost, 4, "n@30000 info kill", "n@31000 info heal-kill", "n@32000 info heal-kill")))
+                .as("a later fault is no excuse").containsExactly("lost");
+    }
+
     private static String published(int message, int session) {
         return "0 invoke publish " + message + "\n0 ok publish [" + message + " " + session + "]";
     }
