@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /*
  * A redis-server that loads or follows removes nothing by itself: what log time let die must be deleted by a command,
@@ -38,6 +39,9 @@ public final class Effects implements Witness {
     private boolean whole;
     private boolean lent;
     private boolean torn;
+    /** The last command that was none of the special kinds, and whether it is SET: the next is mostly the same. */
+    private @Nullable Command ordinary;
+    private boolean isSet;
 
     public Effects(EffectOutput out) {
         this.out = out;
@@ -78,19 +82,31 @@ public final class Effects implements Witness {
         }
         deaths(call.keyspace());
         try {
-            if (command.runsScript() || Transaction.isOne(command.spec())) {
+            if (isOrdinary(command)) {
+                runOne(command, call);
+            } else if (command.runsScript() || Transaction.isOne(command.spec())) {
                 runWhole(command, call);
             } else if (Settlement.isOne(command.spec().name()) || command.spec().name().equals("balsa|return")) {
                 runLent(command, call);
-            } else if (command.spec().name().startsWith("balsa|") || !out.takes(command)) {
+            } else {
                 // Marks of watched keys and the like are state that no other server has.
                 command.body().run(call);
-            } else {
-                runOne(command, call);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Rows of one table.
+    private boolean isOrdinary(Command command) {
+        if (command != ordinary) {
+            if (command.runsScript() || command.spec().name().startsWith("balsa|") || !out.takes(command)) {
+                return false;
+            }
+            ordinary = command;
+            isSet = command.word().equals("SET");
+        }
+        return true;
     }
 
     private void runWhole(Command command, Call call) throws IOException {
@@ -137,7 +153,8 @@ public final class Effects implements Witness {
 
     private void runOne(Command command, Call call) throws IOException {
         int from = call.reply().length();
-        boolean plain = isPlain(command, call.args());
+        // Whether it means the same to any server at any time.
+        boolean plain = command.export() == Export.AS_SENT || isSet && call.args().count() == 3;
         boolean existed = !plain && command.export() == Export.TIMED && exists(call);
         long changes = call.keyspace().changeCount();
         boolean done = false;
@@ -167,11 +184,6 @@ public final class Effects implements Witness {
         } catch (RuntimeException bug) {
             out.failed(bug);
         }
-    }
-
-    /** Whether it means the same to any server at any time. */
-    private static boolean isPlain(Command command, Args args) {
-        return command.export() == Export.AS_SENT || args.count() == 3 && command.word().equals("SET");
     }
 
     /** Its reply was too long to be kept. */

@@ -32,6 +32,7 @@ final class EffectStream {
     /** More than that of the heap is never kept, whatever the limits say. */
     private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
     private static final int PIECE_BYTES = 64 << 10;
+    private static final int SPARE_PIECES_MAX = 16;
     private static final int ID_BYTES = 20;
     /**
      * What a PING says that stands behind the state of a moment: milliseconds since 1970 follow, and then of each group
@@ -43,6 +44,8 @@ final class EffectStream {
     private final IdentityHashMap<Object, HeldEffects> held = new IdentityHashMap<>();
     private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
+    /** Pieces are used again: the collector would copy each new one. */
+    private final List<byte[]> spare = new ArrayList<>();
     private String id = newId();
     private long first;
     private long end;
@@ -127,7 +130,7 @@ final class EffectStream {
             int filled = (int) ((end - first) % PIECE_BYTES);
             if (filled == 0 && end - first == (long) pieces.size() * PIECE_BYTES) {
                 forget();
-                pieces.add(new byte[PIECE_BYTES]);
+                pieces.add(spare.isEmpty() ? new byte[PIECE_BYTES] : spare.removeLast());
             }
             int count = Math.min(length - at, PIECE_BYTES - filled);
             System.arraycopy(bytes, at, pieces.getLast(), filled, count);
@@ -150,6 +153,7 @@ final class EffectStream {
             }
         }
         int dropped = (int) Math.min(pieces.size(), Math.max(0, needed - first) / PIECE_BYTES);
+        spare.addAll(pieces.subList(0, Math.min(dropped, SPARE_PIECES_MAX - spare.size())));
         pieces.subList(0, dropped).clear();
         first += (long) dropped * PIECE_BYTES;
         places.forget(first);

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     private static final int PIECE_BYTES = 256 << 10;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** While changes come: so few that they pass through memory, and are still in the processor's cache. */
+    private static final long BUSY_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final EffectStream stream;
     private final boolean copies;
@@ -175,7 +177,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
             beforeRead += count;
             return count;
         }
-        while (true) {
+        for (long pause = BUSY_LOOK_NANOS; ; pause = LOOK_NANOS) {
             ByteBuf buffer = Unpooled.wrappedBuffer(into).clear();
             long at = position;
             int count = stream.read(at, buffer, into.length);
@@ -187,7 +189,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
                 position = at + count;
                 return count;
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(pause);
             if (Thread.currentThread().isInterrupted()) {
                 throw new IOException("interrupted");
             }
