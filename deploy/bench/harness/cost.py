@@ -1,9 +1,10 @@
-"""What a directive costs, to a percent or two: finer than two JVMs differ, so each of two equal servers has it in turn."""
+"""What a directive costs, to a percent or two: finer than two JVMs differ, so each of two equal servers has it in turn, while both are loaded."""
 
 import math
 import statistics
 import time
 from argparse import Namespace
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -17,6 +18,9 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     scenario = "a" if given.scenario == "a" else "b"
     with (compare.balsa_side(given, directory, scenario, given.balsa, "first") as first,
           compare.balsa_side(given, directory, scenario, given.balsa, "second") as second):
+        for target in first, second:
+            # One snapshot more or less would be a percent.
+            compare.configure(target, ["snapshot-log-bytes 4gb"])
         compare.fill(given, [first, second], out)
         compare.warm_up(given, [(target, port(target)) for target in (first, second)], out)
         rows = []
@@ -44,17 +48,20 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
     requests = compare.asked(given, command, pipeline)
     # What it does once is not what it costs: a first copy, buffers that fill, code that is compiled.
     time.sleep(1)
-    for target in changed, plain:
-        compare.load(given, port(target), command, pipeline, 5 * requests)
-    begun = changed.usage(precise=True), plain.usage(precise=True)
-    pairs = []
-    for _ in range(given.rounds):
-        pair = [compare.load(given, port(target), command, pipeline, requests) for target in (changed, plain)]
-        for one in pair:
-            if "error" in one:
-                raise TargetError(one["error"])
-        pairs.append(pair)
-    # Of all rounds together, because some work is done while the other server has its turn.
+    ports = [port(changed), port(plain)]
+
+    def load(at: int) -> dict[str, Any]:
+        one = compare.load(given, at, command, pipeline, requests)
+        if "error" in one:
+            raise TargetError(one["error"])
+        return one
+
+    # Both at once: a machine's speed changes by a tenth from second to second.
+    with ThreadPoolExecutor(len(ports)) as both:
+        for _ in range(given.rounds):
+            list(both.map(load, ports))
+        begun = changed.usage(precise=True), plain.usage(precise=True)
+        pairs = [list(both.map(load, ports)) for _ in range(given.rounds)]
     used = [target.usage(precise=True).since(usage).micros_without_compiler for target, usage in zip((changed, plain), begun)]
     with Client(port(changed)) as client:
         client.call("CONFIG", "SET", name, before[1])

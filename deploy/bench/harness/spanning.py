@@ -19,6 +19,8 @@ COMMANDS = {
 }
 REQUESTS_FEWER_BY = 200
 WARM_UP_ROUNDS = 5
+# Seconds between two commands. Without them each waits until the keys of the one before are back.
+PAUSES = {"alone": 0.003, "same keys at once": 0.0}
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
@@ -35,9 +37,15 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
         asked["commit", ""] = ["SET", first, value]
         print("Warming up ...", file=out, flush=True)
         count = max(1, given.requests // REQUESTS_FEWER_BY)
-        rounds = [{what: millis(client, words, count) for what, words in asked.items()} for _ in range(WARM_UP_ROUNDS + given.rounds)]
-    middle = {what: statistics.median(one[what] for one in rounds[WARM_UP_ROUNDS:]) for what in asked}
-    return [{"command": name, "one": middle[name, "one"], "two": middle[name, "two"], "commit": middle["commit", ""], "error": None} for name in COMMANDS]
+        for words in list(asked.values()) * WARM_UP_ROUNDS:
+            millis(client, words, count, 0)
+        rows = []
+        for pace, pause in PAUSES.items():
+            rounds = [{what: millis(client, words, count // 2 + 1, pause) for what, words in asked.items()} for _ in range(given.rounds)]
+            middle = {what: statistics.median(one[what] for one in rounds) for what in asked}
+            rows += [{"command": name, "pace": pace, "one": middle[name, "one"], "two": middle[name, "two"], "commit": middle["commit", ""], "error": None}
+                     for name in COMMANDS]
+    return rows
 
 
 def tags(target: BalsaCluster) -> list[str]:
@@ -47,9 +55,10 @@ def tags(target: BalsaCluster) -> list[str]:
                 for first, last, *_ in sorted(client.call("CLUSTER", "SLOTS"))[:2]]
 
 
-def millis(client: Client, words: list[str], count: int) -> float:
+def millis(client: Client, words: list[str], count: int, pause: float) -> float:
     taken = []
     for _ in range(count):
+        time.sleep(pause)
         begun = time.perf_counter()
         client.call(*words)
         taken.append((time.perf_counter() - begun) * 1000)
@@ -57,8 +66,9 @@ def millis(client: Client, words: list[str], count: int) -> float:
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
-    line = "{:<34}{:>14}{:>15}{:>22}"
-    print(f"\nMedians. A SET, which is one commit, takes {rows[0]['commit']:.2f} ms.\n", file=out)
-    print(line.format("", "one group ms", "two groups ms", "two groups, in SETs"), file=out)
+    line = "{:<19}{:<32}{:>8}{:>14}{:>15}{:>22}"
+    print("\nMedians. A SET is one commit.\n", file=out)
+    print(line.format("", "", "SET ms", "one group ms", "two groups ms", "two groups, in SETs"), file=out)
     for row in rows:
-        print(line.format(row["command"], f"{row['one']:.2f}", f"{row['two']:.2f}", f"{row['two'] / row['commit']:.1f}"), file=out)
+        print(line.format(row["pace"], row["command"], *(f"{row[key]:.2f}" for key in ("commit", "one", "two")), f"{row['two'] / row['commit']:.1f}"),
+              file=out)

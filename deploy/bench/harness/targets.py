@@ -10,7 +10,7 @@ import time
 from harness import procfs
 from harness.resp import Client, ReplyError
 
-START_SECONDS = 90
+START_SECONDS = 300
 STOP_SECONDS = 15
 
 
