@@ -12,6 +12,8 @@ from harness import compare
 from harness.resp import Client
 from harness.targets import Target, TargetError
 
+RATIOS = ("per_second", "p99_millis", "cpu")
+
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     """A row for each directive, command and pipeline."""
@@ -28,7 +30,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
             for command in given.commands:
                 for pipeline in given.pipelines:
                     halves = [half(given, one, other, line, command, pipeline) for one, other in ((first, second), (second, first))]
-                    ratios = {key: math.sqrt(halves[0][key] * halves[1][key]) for key in halves[0]}
+                    ratios = {key: math.sqrt(halves[0][key] * halves[1][key]) for key in RATIOS}
                     rows.append({"directive": line, "command": command, "pipeline": pipeline, "halves": halves, **ratios, "error": None})
         return rows
 
@@ -37,7 +39,7 @@ def port(target: Target) -> int:
     return list(target.ways().values())[-1]()
 
 
-def half(given: Namespace, changed: Target, plain: Target, line: str, command: str, pipeline: int) -> dict[str, float]:
+def half(given: Namespace, changed: Target, plain: Target, line: str, command: str, pipeline: int) -> dict[str, Any]:
     """Ratios of the server with the directive to the one without. DIR in its value stands for a directory of that server."""
     name, value = line.split(maxsplit=1)
     with Client(port(changed)) as client:
@@ -62,15 +64,15 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
             list(both.map(load, ports))
         begun = changed.usage(precise=True), plain.usage(precise=True)
         pairs = [list(both.map(load, ports)) for _ in range(given.rounds)]
-    used = [target.usage(precise=True).since(usage).micros_without_compiler for target, usage in zip((changed, plain), begun)]
+    used = [target.usage(precise=True).since(usage) for target, usage in zip((changed, plain), begun)]
     with Client(port(changed)) as client:
         client.call("CONFIG", "SET", name, before[1])
-    return {"cpu": used[0] / used[1], **{key: statistics.median(one[key] / other[key] for one, other in pairs) for key in ("per_second", "p99_millis")}}
+    return {"cpu": used[0].micros_without_compiler / used[1].micros_without_compiler, "threads": [one.threads for one in used],
+            **{key: statistics.median(one[key] / other[key] for one, other in pairs) for key in ("per_second", "p99_millis")}}
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
     line = "{:<34}{:<5}{:>5}{:>14}{:>8}{:>8}"
     print("\n" + line.format("with, as a ratio to without", "cmd", "pipe", "commands /s", "p99", "CPU"), file=out)
     for row in rows:
-        print(line.format(row["directive"], row["command"].upper(), row["pipeline"], *(f"{row[key]:.3f}" for key in ("per_second", "p99_millis", "cpu"))),
-              file=out)
+        print(line.format(row["directive"], row["command"].upper(), row["pipeline"], *(f"{row[key]:.3f}" for key in RATIOS)), file=out)
