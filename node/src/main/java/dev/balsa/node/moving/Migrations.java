@@ -3,6 +3,7 @@ package dev.balsa.node.moving;
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.SlotsShown;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;

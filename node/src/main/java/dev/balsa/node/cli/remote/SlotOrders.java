@@ -1,6 +1,6 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.moving.SlotsShown;
+import dev.balsa.node.cluster.SlotsShown;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;

@@ -1,4 +1,4 @@
-package dev.balsa.node.moving;
+package dev.balsa.node.cluster;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
