@@ -6,13 +6,18 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import dev.balsa.raft.jraft.segment.SegmentLogStorage;
+import dev.balsa.raft.segment.SegmentLogConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,6 +46,13 @@ final class Replica {
         server.init(null);
         NodeOptions options = rpc.nodeOptions();
         options.setFsm(counter);
+        // JRaft's own log would set RocksDB's options for the whole process, and later tests could not set ours.
+        options.setServiceFactory(new DefaultJRaftServiceFactory() {
+            @Override
+            public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
+                return new SegmentLogStorage(Path.of(uri), SegmentLogConfig.defaults());
+            }
+        });
         options.setInitialConf(new Configuration(peers));
         options.setElectionTimeoutMs(ELECTION_MILLIS);
         options.setRpcConnectTimeoutMs(200);
