@@ -19,6 +19,11 @@ public interface Model {
      */
     @Nullable Value step(Value state, Pair op);
 
+    /** Whether no operations can lead from this state to one in which an operation of known end may come. */
+    default boolean isPast(Value state, Pair op) {
+        return false;
+    }
+
     /** Leaves out operations of unknown end that cannot help to explain anything. */
     List<Pair> relevant(List<Pair> ops);
 
@@ -60,7 +65,7 @@ public interface Model {
         }
     };
 
-    /** {@code add n}, which returns {@code [n sum]}, and {@code read}; 0 at first. */
+    /** {@code add n} with n above 0, which returns {@code [n sum]}, and {@code read}; 0 at first. */
     Model COUNTER = new Model() {
         @Override
         public Value initial() {
@@ -78,9 +83,16 @@ public interface Model {
             if (op.unknown()) {
                 return state.equals(ANY) ? ANY : Value.of(state.asLong() + op.value().asLong());
             }
-            Value sum = op.value().asList().getLast();
-            long before = sum.asLong() - op.value().asList().getFirst().asLong();
-            return agrees(state, Value.of(before)) ? sum : null;
+            return agrees(state, Value.of(before(op))) ? op.value().asList().getLast() : null;
+        }
+
+        @Override
+        public boolean isPast(Value state, Pair op) {
+            return !state.equals(ANY) && state.asLong() > (op.f().equals("read") ? op.value().asLong() : before(op));
+        }
+
+        private static long before(Pair add) {
+            return add.value().asList().getLast().asLong() - add.value().asList().getFirst().asLong();
         }
 
         @Override

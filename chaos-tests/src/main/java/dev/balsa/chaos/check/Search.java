@@ -116,7 +116,7 @@ final class Search {
             }
             int same = sameBefore[entry.number];
             Value next = same >= 0 && !placed.get(same) ? null : model.step(state, ops.get(entry.number));
-            if (next == null) {
+            if (next == null || entry.end == null && isPastNextEnd(next, entry)) {
                 entry = entry.after;
                 continue;
             }
@@ -135,6 +135,15 @@ final class Search {
             entry = head.after;
         }
         return Found.ORDER;
+    }
+
+    /** Operations of unknown end can always be placed: without this, all their combinations would be tried. */
+    private boolean isPastNextEnd(Value state, Entry from) {
+        Entry end = from;
+        while (end != null && end.call) {
+            end = end.after;
+        }
+        return end != null && model.isPast(state, ops.get(end.number));
     }
 
     private void takeOut(Entry call) {

@@ -85,6 +85,21 @@ class LinearizabilityTest {
     }
 
     @Test
+    void many_adds_of_unknown_end_that_never_happened_leave_nothing_undecided() {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < 90; i++) {
+            lines.add(100 + i + " invoke add [1 " + (1 + i % 3) + "]");
+            lines.add(100 + i + " info add [1 " + (1 + i % 3) + "]");
+        }
+        for (int sum = 1; sum <= 100; sum++) {
+            lines.add("0 invoke add [1 1]");
+            lines.add("0 ok add [1 [1 " + sum + "]]");
+        }
+        assertThat(COUNTER.check(history(lines.toArray(String[]::new))).outcome())
+                .isEqualTo(Verdict.Outcome.VALID);
+    }
+
+    @Test
     void the_smallest_part_is_shown() {
         List<String> lines = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {
