@@ -33,6 +33,8 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     public final List<FakeGroup> groups = new ArrayList<>();
     public final Front front;
     public final List<String> leaders = new ArrayList<>();
+    /** Not null: all slots have moved, and this is the way to their leaders. */
+    public volatile @Nullable FakeGroup onward;
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final ClusterMap map;
     private final SlotMap slots;
@@ -85,7 +87,13 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
 
     @Override
     public @Nullable Backend backend(int group) {
-        return groups.get(group - 1);
+        FakeGroup way = onward;
+        return way == null ? groups.get(group - 1) : way;
+    }
+
+    @Override
+    public boolean passesOn(int slot) {
+        return onward != null;
     }
 
     @Override
@@ -96,6 +104,11 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     @Override
     public boolean leadsHere(int group) {
         return leaders.get(group - 1).equals("here");
+    }
+
+    @Override
+    public boolean isHere(String address) {
+        return address.equals("here");
     }
 
     @Override

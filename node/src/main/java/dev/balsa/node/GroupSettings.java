@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.shared.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -24,13 +25,13 @@ final class GroupSettings implements GroupEnvironment {
     private final NodeView.Identity identity;
     private final List<HostedGroup> groups;
     private final KeyspaceNotifications notifications;
+    private final LongSupplier busyReplyMillis;
+    private final LongSupplier snapshotLogBytes;
     private volatile long maxMemoryBytes;
     private volatile boolean syncEachBatch = true;
-    private volatile long snapshotLogBytes;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
     private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
-    private volatile long busyReplyMillis;
 
     /** @param groups of this node; they come and go */
     GroupSettings(Settings settings, NodeView.Identity identity, List<HostedGroup> groups,
@@ -38,16 +39,10 @@ final class GroupSettings implements GroupEnvironment {
         this.identity = identity;
         this.groups = groups;
         this.notifications = notifications;
-        settings.onChange("busy-reply-threshold", value -> {
-            busyReplyMillis = Long.parseLong(value);
-            return null;
-        });
+        this.busyReplyMillis = settings.number("busy-reply-threshold");
+        this.snapshotLogBytes = settings.number("snapshot-log-bytes");
         settings.onChange("appendfsync", value -> {
             syncEachBatch = value.equals("always");
-            return null;
-        });
-        settings.onChange("snapshot-log-bytes", value -> {
-            snapshotLogBytes = Long.parseLong(value);
             return null;
         });
         settings.onChange("maxmemory", value -> {
@@ -90,7 +85,12 @@ final class GroupSettings implements GroupEnvironment {
 
     /** How long the log may become until a snapshot is written. */
     long snapshotLogBytes() {
-        return snapshotLogBytes;
+        return snapshotLogBytes.getAsLong();
+    }
+
+    @Override
+    public String heldBack() {
+        return identity.level().isHeldBack() ? NodeLevel.HELD_BACK : "";
     }
 
     @Override
@@ -140,7 +140,7 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public long busyReplyMillis() {
-        return busyReplyMillis;
+        return busyReplyMillis.getAsLong();
     }
 
     @Override

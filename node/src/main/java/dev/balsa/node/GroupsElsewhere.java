@@ -1,6 +1,8 @@
 package dev.balsa.node;
 
+import dev.balsa.node.cluster.LeadNews;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.observe.StatusReply;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
@@ -9,21 +11,25 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads the groups that this node is no member of: those who are say so. They are asked each second, and sooner
- * while a leader is wanted. Thread-safe.
+ * Who leads the groups that this node is no member of, and which slots they have: those who are say so. They are asked
+ * in turn, and at once when a leader is wanted or a slot is missed. Thread-safe.
  */
 final class GroupsElsewhere {
     private static final Args STATUS = Args.of("BALSA", "STATUS");
     private static final int HURRY_MILLIS = 50;
+    /** So many nodes are asked each second, however many there are. */
+    private static final int ASKED_IN_TURN = 8;
     private static final long NOT_YET = Long.MAX_VALUE;
     private static final int ANSWER_SECONDS = 5;
 
@@ -31,46 +37,94 @@ final class GroupsElsewhere {
     private final LeaderTable leaders;
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     private final EventLoop loop;
-    private final AtomicBoolean hurrying = new AtomicBoolean();
+    private final Set<Integer> hurrying = ConcurrentHashMap.newKeySet();
+    /** Ids of the nodes whose answers are on their way. */
+    private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
+    private volatile Map<Integer, List<String>> founding = Map.of();
+    private int turn;
     /** Where a leader has said that this node is no member, and how long its log was the next time. */
     private final Map<Integer, Said> without = new HashMap<>();
 
     private record Said(long term, long lastIndex) {}
 
     /** @param ask sends a command to a cluster address */
-    GroupsElsewhere(NodeView.Identity identity, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+    GroupsElsewhere(String self, LeaderTable leaders, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
             EventLoop loop) {
-        this.self = identity.nodeId();
-        this.leaders = identity.leaders();
+        this.self = self;
+        this.leaders = leaders;
+        // Not all ask the same nodes at the same time.
+        this.turn = leaders.map().nodes().stream().map(ClusterMap.Node::id).toList().indexOf(self);
         this.ask = ask;
         this.loop = loop;
     }
 
-    private boolean isElsewhere(int group) {
+    /** The members of a group that has no replica here, else nobody; founders count as members. */
+    private List<String> members(int group) {
         ClusterMap.Group row = leaders.map().group(group);
-        return row != null && !row.members().contains(self);
+        List<String> members = row == null ? founding.getOrDefault(group, List.of()) : row.members();
+        return members.contains(self) ? List.of() : members;
     }
 
-    /** Called about once a second. */
-    void look() {
-        ClusterMap map = leaders.map();
-        List<String> members = map.groups().stream().filter(group -> isElsewhere(group.id()))
-                .flatMap(group -> group.members().stream()).distinct().toList();
-        for (ClusterMap.Node node : map.nodes()) {
-            if (members.contains(node.id())) {
-                var _ = ask.apply(node.clusterAddress(), STATUS)
-                        .thenAccept(answer -> hear(node, StatusReply.of(answer)));
+    private boolean isElsewhere(int group) {
+        return !members(group).isEmpty();
+    }
+
+    /**
+     * Called about once a second, by one thread.
+     *
+     * @param founders of the groups that are being founded
+     */
+    void look(Map<Integer, List<String>> founders) {
+        founding = founders;
+        Set<String> all = new TreeSet<>();
+        Set<String> asked = new TreeSet<>();
+        Set<Integer> groups = new TreeSet<>(founders.keySet());
+        leaders.map().groups().forEach(group -> groups.add(group.id()));
+        for (int group : groups) {
+            List<String> members = members(group);
+            all.addAll(members);
+            ClusterMap.Node leader = leaders.leader(group);
+            if (leader == null || !members.contains(leader.id())) {
+                asked.addAll(members);
             }
+        }
+        List<String> inTurn = List.copyOf(all);
+        for (int i = 0; i < Math.min(ASKED_IN_TURN, inTurn.size()); i++) {
+            turn = (turn + 1) % inTurn.size();
+            asked.add(inTurn.get(turn));
+        }
+        asked.forEach(this::ask);
+    }
+
+    private void ask(String id) {
+        ClusterMap.Node node = leaders.map().node(id);
+        if (node != null && unanswered.add(id)) {
+            var _ = ask.apply(node.clusterAddress(), LeadNews.question(leaders))
+                    // An older version does not know the question.
+                    .thenCompose(answer -> answer[0] == '-' ? ask.apply(node.clusterAddress(), STATUS)
+                            : CompletableFuture.completedFuture(answer))
+                    .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                    .whenComplete((_, _) -> unanswered.remove(id))
+                    .thenAccept(answer -> hear(node, StatusReply.of(answer)));
         }
     }
 
-    private void hear(ClusterMap.Node node, StatusReply status) {
-        for (StatusReply group : status.list("groups")) {
+    private void hear(ClusterMap.Node node, StatusReply news) {
+        leaders.owners().learn(news.text("moved"));
+        for (StatusReply group : news.list("groups")) {
             int id = (int) group.number("id");
             if (group.text("role").equals("leader") && isElsewhere(id)) {
                 // One that was deposed and does not know it has a lower term than the next.
                 leaders.heard(id, group.number("term"), node.raftAddress());
             }
+        }
+    }
+
+    /** The node with that cluster address may know of slots that have moved. */
+    void slotsDiffer(String address) {
+        ClusterMap map = leaders.map();
+        if (!Placement.hasAll(map, self)) {
+            map.nodes().stream().filter(node -> node.clusterAddress().equals(address)).forEach(node -> ask(node.id()));
         }
     }
 
@@ -87,10 +141,10 @@ final class GroupsElsewhere {
         if (known != null && known.clusterAddress().equals(address)) {
             leaders.heard(group, leaders.term(group), null);
         }
-        if (!loop.isShuttingDown() && hurrying.compareAndSet(false, true)) {
+        if (!loop.isShuttingDown() && hurrying.add(group)) {
             var _ = loop.schedule(() -> {
-                hurrying.set(false);
-                look();
+                hurrying.remove(group);
+                members(group).forEach(this::ask);
             }, HURRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

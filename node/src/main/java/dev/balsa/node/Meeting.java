@@ -46,9 +46,10 @@ final class Meeting {
             return;
         }
         String address = call.args().text(2) + ":" + port;
-        if (!node.clusterEnabled()) {
-            call.reply().error("ERR This instance has cluster support disabled");
-        } else if (node.map().nodes().stream().anyMatch(each -> each.clusterAddress().equals(address))) {
+        if (call.lacksCluster(node)) {
+            return;
+        }
+        if (node.map().nodes().stream().anyMatch(each -> each.clusterAddress().equals(address))) {
             call.reply().ok();
         } else {
             call.answerFrom(reply -> {

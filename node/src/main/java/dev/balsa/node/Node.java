@@ -1,15 +1,20 @@
 package dev.balsa.node;
 
 import dev.balsa.node.backup.BackupDuty;
+import dev.balsa.node.balance.LoadSteward;
+import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.FoundedMap;
 import dev.balsa.node.cluster.LeaderSpread;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.NodeIdentity;
+import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.dump.DumpFile;
+import dev.balsa.node.dump.SavePoints;
 import dev.balsa.node.export.SlotsUsed;
 import dev.balsa.node.feed.Feeds;
 import dev.balsa.node.files.DumpNote;
@@ -19,6 +24,7 @@ import dev.balsa.node.mirror.Moments;
 import dev.balsa.node.moving.GroupSteward;
 import dev.balsa.node.moving.Groups;
 import dev.balsa.node.moving.MigrationCommands;
+import dev.balsa.node.moving.NodeAnswers;
 import dev.balsa.node.moving.RedisOrders;
 import dev.balsa.node.moving.ReplicaSteward;
 import dev.balsa.node.moving.SlotMoves;
@@ -30,9 +36,7 @@ import dev.balsa.node.observe.NodeState;
 import dev.balsa.node.observe.SlowLog;
 import dev.balsa.node.observe.SlowRequests;
 import dev.balsa.node.observe.Versions;
-import dev.balsa.node.replication.DumpFile;
 import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.SavePoints;
 import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
@@ -64,6 +68,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,12 +113,11 @@ final class Node implements AutoCloseable {
     private final ChannelLinks channelLinks;
     private final NodeMembers members;
     private final SlotMoves moves;
+    private final NodeAnswers others = new NodeAnswers(this::ask);
     private final KeyspaceNotifications notifications = new KeyspaceNotifications();
     private final GroupSettings groupSettings;
-    private volatile long spreadAfterMillis;
-    private volatile long replaceAfterSeconds;
+    private final LongSupplier stopSeconds;
     private volatile String joins = "";
-    private volatile long stopMillis;
 
     /** Starts everything; returns when the ports are open. */
     Node(NodeConfig config) throws IOException {
@@ -122,15 +126,16 @@ final class Node implements AutoCloseable {
         Files.createDirectories(config.dir());
         this.tls = Tls.start(config::value, config.tlsLinks());
         String nodeId = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
+        NodeLevel level = NodeLevel.of(config.dir());
         ClusterMap map = StartMap.of(config, nodeId);
-        this.identity = new NodeView.Identity(nodeId, new LeaderTable(map));
         this.founded = FoundedMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
+        this.identity = new NodeView.Identity(nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map));
         this.loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
         this.http = HttpPort.open(HttpConfig.of(config::value), tls, loops);
         this.background = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().daemon().name("balsa-background").factory());
         this.settings = config.settings();
-        followSettings();
+        this.stopSeconds = settings.number("shutdown-timeout");
         this.groupSettings = new GroupSettings(settings, identity, groups, notifications);
         this.slowLog = new SlowLog(System::currentTimeMillis, this::client);
         this.slowRequests = new SlowRequests(slowLog, latencyEvents, System::currentTimeMillis, this::client);
@@ -141,7 +146,7 @@ final class Node implements AutoCloseable {
         startGroups();
         this.mirror = new Mirror(groups, config, settings, this::front,
                 new Moments.Others(nodeId, identity.leaders(), this::ask));
-        this.feeds = new Feeds(groups, mirror, settings, () -> Placement.missing(identity.map(), nodeId));
+        this.feeds = new Feeds(groups, settings, () -> Placement.missing(identity.map(), nodeId));
         this.backups = new BackupDuty(settings, mirror.origin(), this::keepsBackups, config.dir());
         this.administration = new Administration(view, settings, slowLog, slowRequests, latencyEvents, this::ask,
                 moreCommands());
@@ -160,20 +165,19 @@ final class Node implements AutoCloseable {
         this.moves = lookAfterGroups();
         saveByItself();
         this.listeners = new Listeners(config.bind(), front, loops, tls);
+        serve(clusterTls);
+    }
+
+    private void serve(@Nullable TlsLinks clusterTls) throws IOException {
         openPorts(clusterTls);
         settings.checkAllAreFollowed();
         if (http != null) {
             http.serve(administration.figures(), front);
         }
-        LOG.info(
-                "Balsa {} serves: node {}, port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
-                Versions.BALSA,
-                nodeId,
-                config.port(),
-                config.tlsPort(),
-                config.clusterPort(),
-                map.groups().size() == 1 ? "one group" : map.groups().size() + " groups",
-                map.nodes().size(),
+        ClusterMap map = identity.map();
+        LOG.info("Balsa {} serves: node {}, port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
+                Versions.BALSA, identity.nodeId(), config.port(), config.tlsPort(), config.clusterPort(),
+                map.groups().size() == 1 ? "one group" : map.groups().size() + " groups", map.nodes().size(),
                 config.dir());
     }
 
@@ -200,7 +204,12 @@ final class Node implements AutoCloseable {
                         .withSecret(config.clusterSecret())
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
-        host.shareLog(config.dir());
+        if (identity.level().isHeldBack()) {
+            // The first version does not know the journal, and would not open the logs after a crash.
+            LOG.warn("what is new in this version is not used: {}", NodeLevel.HELD_BACK);
+        } else {
+            host.shareLog(config.dir());
+        }
         host.memberIds(Replicas.ids(identity.map()));
         if (config.membersByName()) {
             host.requireOwnName(self.raftAddress());
@@ -288,6 +297,7 @@ final class Node implements AutoCloseable {
     }
 
     private Groups allGroups() {
+        // A lambda, for there are no routes yet when this is first called.
         return new Groups(identity.leaders(), group -> routes.backend(group), loops.next(),
                 () -> groupSettings.syncsEachBatch() && !feeds.areOn());
     }
@@ -295,12 +305,13 @@ final class Node implements AutoCloseable {
     /** Who leads them, who their members are, which slots they have. */
     private SlotMoves lookAfterGroups() {
         Groups all = allGroups();
-        SlotMoves slots = new SlotMoves(groups, all);
+        SlotMoves slots = new SlotMoves(groups, all, settings.number("move-bytes-per-second-max"));
         LoanSteward loans = new LoanSteward(groups, all);
         var _ = loops.next().scheduleWithFixedDelay(loans::look, LOANS_MILLIS, LOANS_MILLIS, TimeUnit.MILLISECONDS);
-        GroupSteward steward = new GroupSteward(groups, all, replicas::founding);
+        GroupSteward steward = new GroupSteward(groups, all, others);
         LeaderSpread spread = new LeaderSpread(() -> groups.stream()
-                .map(group -> new LedGroup(group, identity, view::wishes)).toList(), () -> spreadAfterMillis);
+                .map(group -> new LedGroup(group, identity, view::wishes)).toList(),
+                settings.number("spread-leaders-after-millis"));
         replicas.tell(new Replicas.Hearer() {
             @Override
             public void comes(HostedGroup group) {
@@ -319,7 +330,9 @@ final class Node implements AutoCloseable {
                 return routes.elsewhere().counts(group);
             }
         });
-        ReplicaSteward places = new ReplicaSteward(groups, all, this::ask, () -> replaceAfterSeconds);
+        ReplicaSteward places = new ReplicaSteward(groups, all, others, settings.number("replace-dead-after-seconds"));
+        LoadSteward balance = new LoadSteward(groups.getFirst(), all, others, settings.number("balance-after-seconds"));
+        view.movers(slots::doing, balance::next);
         var _ = loops.next().scheduleWithFixedDelay(() -> {
             spread.look(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             members.look();
@@ -327,7 +340,8 @@ final class Node implements AutoCloseable {
             replicas.look();
             steward.look();
             places.look();
-            routes.elsewhere().look();
+            balance.look();
+            routes.elsewhere().look(groups.getFirst().cluster().groups().founding());
         }, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         return slots;
     }
@@ -348,9 +362,9 @@ final class Node implements AutoCloseable {
     private List<AdminRow> moreCommands() {
         List<AdminRow> own = List.of(new AdminRow("balsa|at", this::at), feeds.row(),
                 new AdminRow("cluster|failover", this::failover), new AdminRow("cluster|forget", this::forget),
-                new AdminRow("cluster|meet", this::meet));
-        return Stream.of(own, mirror.table(), new MigrationCommands(view, groups.getFirst(), allGroups()).table())
-                .flatMap(List::stream).toList();
+                new AdminRow("cluster|meet", this::meet), LoadSteward.heatOf(groups));
+        List<AdminRow> migrations = new MigrationCommands(view, groups.getFirst(), allGroups(), others).table();
+        return Stream.of(own, mirror.table(), migrations).flatMap(List::stream).toList();
     }
 
     private void failover(AdminCall call) {
@@ -436,23 +450,7 @@ final class Node implements AutoCloseable {
 
     /** How long stopping may take, everything included. */
     long stopMillis() {
-        return stopMillis;
-    }
-
-    /** What changes at once of the configuration of this node and its groups. */
-    private void followSettings() {
-        settings.onChange("shutdown-timeout", value -> {
-            stopMillis = TimeUnit.SECONDS.toMillis(Long.parseLong(value));
-            return null;
-        });
-        settings.onChange("replace-dead-after-seconds", value -> {
-            replaceAfterSeconds = Long.parseLong(value);
-            return null;
-        });
-        settings.onChange("spread-leaders-after-millis", value -> {
-            spreadAfterMillis = Long.parseLong(value);
-            return null;
-        });
+        return TimeUnit.SECONDS.toMillis(stopSeconds.getAsLong());
     }
 
     /** A replica here cannot go on: the process ends at once, and its supervisor starts it anew. */

@@ -46,7 +46,8 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         this.upstreams = new Upstreams(links, this);
         upstreams.follow(settings);
         this.atNodes = new AtNodes(upstreams);
-        this.elsewhere = new GroupsElsewhere(identity, (address, question) -> ask(loop, address, question), loop);
+        this.elsewhere =
+                new GroupsElsewhere(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
     }
 
     @Override
@@ -90,6 +91,12 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     }
 
     @Override
+    public boolean isHere(String address) {
+        ClusterMap.Node own = leaders.lastKnown(nodeId);
+        return own != null && own.clusterAddress().equals(address);
+    }
+
+    @Override
     public String leaderAddress(int group) {
         ClusterMap.Node leader = leaders.leader(group);
         return leader == null ? "" : leader.clusterAddress();
@@ -103,6 +110,11 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     @Override
     public void moved(int group, String address) {
         elsewhere.wanted(group, "");
+    }
+
+    @Override
+    public void slotsDiffer(String address) {
+        elsewhere.slotsDiffer(address);
     }
 
     @Override

@@ -216,6 +216,9 @@ final class NodeMembers {
             String next = group.raft().leadership().isLeader() ? group.successor(wished::containsKey) : null;
             if (next != null) {
                 step = group.handOver(next);
+            } else if (group.raft().leadership().isLeader()) {
+                // Nobody who could take over is a member yet.
+                followMap(map);
             }
         }
         if (!needed) {

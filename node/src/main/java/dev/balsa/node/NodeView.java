@@ -3,14 +3,17 @@ package dev.balsa.node;
 import dev.balsa.node.backup.BackupDuty;
 import dev.balsa.node.backup.Keeper;
 import dev.balsa.node.census.KeyCounts;
+import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.observe.GroupState;
 import dev.balsa.node.observe.NodeState;
-import dev.balsa.node.replication.DumpFile;
+import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -27,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** A node as its administration sees it. Thread-safe. */
 final class NodeView implements NodeState {
     private final NodeConfig config;
-    private final String nodeId;
-    private final LeaderTable leaders;
+    private final Identity identity;
     private final List<HostedGroup> groups;
     private final DumpFile dump;
     private final Supplier<Front> front;
@@ -36,13 +38,14 @@ final class NodeView implements NodeState {
     private final long startMillis = System.currentTimeMillis();
     private volatile Supplier<List<String>> followers = List::of;
     private volatile @Nullable BackupDuty backups;
+    private volatile Supplier<List<String>> moves = List::of;
+    private volatile Supplier<String> balance = () -> "";
 
     /** @param shutdown ends the process; true: without handing over leadership first */
     NodeView(Identity identity, NodeConfig config, List<HostedGroup> groups, DumpFile dump, Supplier<Front> front,
             Consumer<Boolean> shutdown) {
         this.config = config;
-        this.nodeId = identity.nodeId();
-        this.leaders = identity.leaders();
+        this.identity = identity;
         this.groups = groups;
         this.dump = dump;
         this.front = front;
@@ -71,8 +74,45 @@ final class NodeView implements NodeState {
         followers = source;
     }
 
+    /** Who knows what moves, and what is to. */
+    void movers(Supplier<List<String>> ofSlots, Supplier<String> byLoad) {
+        moves = ofSlots;
+        balance = byLoad;
+    }
+
+    @Override
+    public List<String> moves() {
+        return moves.get();
+    }
+
+    @Override
+    public String balance() {
+        return balance.get();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return groups.stream().anyMatch(HostedGroup::isBehind);
+    }
+
+    @Override
+    public NodeLevel level() {
+        return identity.level();
+    }
+
+    @Override
+    public FirstSlots firstSlots() {
+        return identity.firstSlots();
+    }
+
+    @Override
+    public GroupLoad.Counters load(int group) {
+        return groups.stream().filter(here -> here.spec().id() == group).findFirst()
+                .map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
+    }
+
     /** Who this node is, and among whom. */
-    record Identity(String nodeId, LeaderTable leaders) {
+    record Identity(String nodeId, LeaderTable leaders, NodeLevel level, FirstSlots firstSlots) {
         ClusterMap map() {
             return leaders.map();
         }
@@ -85,12 +125,12 @@ final class NodeView implements NodeState {
 
     @Override
     public String nodeId() {
-        return nodeId;
+        return identity.nodeId();
     }
 
     @Override
     public ClusterMap map() {
-        return leaders.map();
+        return identity.map();
     }
 
     @Override
@@ -101,7 +141,7 @@ final class NodeView implements NodeState {
     @Override
     public List<String> members(int group) {
         return hosted(group).raft().peers().stream().map(address -> {
-            ClusterMap.Node node = leaders.nodeAt(address);
+            ClusterMap.Node node = leaders().nodeAt(address);
             return node == null ? address : node.id();
         }).toList();
     }
@@ -113,7 +153,7 @@ final class NodeView implements NodeState {
 
     @Override
     public LeaderTable leaders() {
-        return leaders;
+        return identity.leaders();
     }
 
     @Override
@@ -148,7 +188,7 @@ final class NodeView implements NodeState {
     private GroupState state(HostedGroup group) {
         int id = group.spec().id();
         return new GroupState(Objects.requireNonNullElse(map().group(id), group.spec()),
-                leaders.leader(id), leaders.leaderChanges(id), group.raft().status(),
+                leaders().leader(id), leaders().leaderChanges(id), group.raft().status(),
                 group.figures(), group.saved().view(), group.times());
     }
 
@@ -159,7 +199,7 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<Void> save() {
-        String missing = Placement.missing(map(), nodeId);
+        String missing = Placement.missing(map(), nodeId());
         return missing.isEmpty() ? dump.save() : CompletableFuture.failedFuture(new IllegalStateException(missing));
     }
 
@@ -210,12 +250,12 @@ final class NodeView implements NodeState {
     }
 
     private boolean mayLead(String raftAddress) {
-        ClusterMap.Node node = leaders.nodeAt(raftAddress);
+        ClusterMap.Node node = leaders().nodeAt(raftAddress);
         return node == null || !wishes().drained().contains(node.id());
     }
 
     private boolean isAt(String raftAddress, String id) {
-        ClusterMap.Node node = leaders.nodeAt(raftAddress);
+        ClusterMap.Node node = leaders().nodeAt(raftAddress);
         return node != null && node.id().equals(id);
     }
 
@@ -252,7 +292,7 @@ final class NodeView implements NodeState {
     }
 
     private CompletableFuture<HostedGroup> ledWith(int slot) {
-        ClusterMap.Group group = leaders.groupOf(slot);
+        ClusterMap.Group group = leaders().groupOf(slot);
         boolean here = group != null && groups.stream().anyMatch(each -> each.spec().id() == group.id());
         if (group == null || !here || !hosted(group.id()).raft().leadership().isLeader()) {
             return CompletableFuture.failedFuture(new IllegalStateException("slot " + slot + " is not led by this node"));

@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,11 +114,6 @@ final class Replicas implements AutoCloseable {
         hearer = by;
     }
 
-    /** The replica of a group that is being founded, null = there is none here. */
-    @Nullable HostedGroup founding(int group) {
-        return founding.get(group);
-    }
-
     /** The nodes' ids by their addresses. */
     static Map<String, String> ids(ClusterMap map) {
         return map.nodes().stream()
@@ -141,7 +135,8 @@ final class Replicas implements AutoCloseable {
                 new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
                 new RaftConfig.Log(config.raftLog(), settings::syncsEachBatch, config.logMemoryMaxBytes()),
                 RaftLimits.of(Math.max(64, config.entriesInFlightMax() * 4), config.diskReserveBytes()));
-        return new HostedGroup(group, limits(), loops.next(), shared, raft, raftConfig, new SecureRandom().nextLong());
+        return new HostedGroup(identity.firstSlots().of(group), limits(), loops.next(), shared, raft, raftConfig,
+                new SecureRandom().nextLong());
     }
 
     private SlotGroupConfig limits() {

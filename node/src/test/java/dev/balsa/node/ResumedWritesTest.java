@@ -141,6 +141,20 @@ class ResumedWritesTest {
     }
 
     @Test
+    void a_follower_holds_nobody_back_for_keys_that_are_lent() throws Exception {
+        startThree();
+        await().atMost(PATIENCE)
+                .until(() -> leader("BALSA GROUP 0 BALSA LEND 1 1 1000 600000 VALUES 0 a").startsWith("*"));
+        try (RawClient follower = client(clusterPorts.get((leader() + 1) % 3))) {
+            // Behind this read it knows of the loan.
+            assertThat(follower.call("READONLY")).isEqualTo("+OK");
+            await().atMost(PATIENCE).until(() -> follower.call("GET b").equals("$-1"));
+            assertThat(follower.call("READWRITE")).isEqualTo("+OK");
+            assertThat(follower.call("GET a")).startsWith("-MOVED");
+        }
+    }
+
+    @Test
     void a_proxy_is_a_master_and_has_the_slow_commands_of_all_nodes() throws Exception {
         startThree();
         try (Proxy proxy = proxy(); RawClient client = client(proxy.port())) {

@@ -29,5 +29,12 @@ public record GroupStatus(
         @Nullable String problem) {
 
     /** @param lag entries behind the leader's last */
-    public record Follower(String peer, long matchIndex, long lag, boolean alive) {}
+    public record Follower(String peer, long matchIndex, long lag, boolean alive) {
+        /** Entries that may be on their way to a member that is up to date. */
+        public static final long LAG_MAX = 256;
+
+        public boolean isUpToDate() {
+            return alive && lag <= LAG_MAX;
+        }
+    }
 }

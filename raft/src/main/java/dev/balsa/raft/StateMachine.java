@@ -28,6 +28,11 @@ public interface StateMachine {
         return true;
     }
 
+    /** Whether entries that {@link #apply} has taken a while ago are still waiting to run. Any thread may ask. */
+    default boolean isBehind() {
+        return false;
+    }
+
     /**
      * Writes the state after all entries applied so far into files in {@code directory}. Takes the view now, writes it
      * in the background, and calls {@code done} once from any thread when every file is on disk (fsynced).

@@ -18,6 +18,7 @@ public final class ListMachine implements StateMachine {
     private long lastIndex;
     private int loads;
     private int stops;
+    public volatile boolean behind;
     public final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /** A proposal that tells the test how it ended. */
@@ -39,6 +40,11 @@ public final class ListMachine implements StateMachine {
         if (proposal instanceof Applied applied) {
             applied.applied(index);
         }
+    }
+
+    @Override
+    public boolean isBehind() {
+        return behind;
     }
 
     @Override

@@ -22,6 +22,11 @@ public interface ClusterView {
     /** Whether this process leads the group, as far as it knows. */
     boolean leadsHere(int group);
 
+    /** Whether a cluster address is that of this process. */
+    default boolean isHere(String address) {
+        return false;
+    }
+
     /** Whether this process is a node: messages to channels are published in nodes. */
     default boolean isNode() {
         return true;

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +78,16 @@ public final class Settings {
         if (refused != null) {
             throw new IllegalStateException(name + ": " + refused);
         }
+    }
+
+    /** A number that changes at once, for whoever only has to look at it. */
+    public LongSupplier number(String name) {
+        AtomicLong number = new AtomicLong();
+        onChange(name, value -> {
+            number.set(Long.parseLong(value));
+            return null;
+        });
+        return number::get;
     }
 
     /**

@@ -337,7 +337,7 @@ final class Answers implements Outbox {
             router.fail(pending, moving.line());
             return;
         }
-        if (client.closed() || !router.refused(pending, why, args)) {
+        if (client.closed() || !router.refused(pending, why, args, client.session().isFront())) {
             if (answered(pending)) {
                 submissions.keep(pending, why, args);
                 exclusive = alone ? pending : exclusive;

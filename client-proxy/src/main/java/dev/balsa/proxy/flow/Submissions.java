@@ -74,7 +74,11 @@ public final class Submissions implements Split.Owner {
         boolean followerMayServe = session.readOnly() && !pending.entry().writes();
         pending.ordering(followerMayServe, order.hasWrites(pending.group()));
         order.submitted(pending);
-        router.submit(pending, args);
+        if (session.isFront()) {
+            router.submitHere(pending, args);
+        } else {
+            router.submit(pending, args);
+        }
     }
 
     /** Submits the parts; they answer {@code whole}. */
@@ -99,7 +103,7 @@ public final class Submissions implements Split.Owner {
     /** A part of a split request was refused. */
     @Override
     public void refused(Pending part, Refusal why, Args args) {
-        if (!router.refused(part, why, args)) {
+        if (!router.refused(part, why, args, false)) {
             answered(part);
             keep(part, why, args);
         }

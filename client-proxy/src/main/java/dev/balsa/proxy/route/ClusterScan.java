@@ -100,7 +100,7 @@ final class ClusterScan {
             void complete(byte[][] replies) {
                 page(end, replies[0]);
             }
-        }.submit(whole.entry(), new int[] {group}, new Args[] {request});
+        }.submit(whole.entry(), new int[] {group}, request);
     }
 
     private void page(int end, byte[] reply) {

@@ -3,6 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.RequestBytes;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,6 +30,10 @@ final class EveryGroup {
             return;
         }
         CommandEntry entry = whole.entry();
+        if (router.mode() == Mode.PLAIN && EverySlot.isFor(entry)) {
+            new EverySlot(router, whole, args, this::merge).start(groups);
+            return;
+        }
         switch (entry.name()) {
             case "scan" -> new ClusterScan(router, whole, groups, args).start();
             case "randomkey" -> randomKey(groups, args);
@@ -43,14 +48,8 @@ final class EveryGroup {
                 void complete(byte[][] replies) {
                     merge(replies);
                 }
-            }.submit(entry, groups, repeated(args, groups.length));
+            }.submit(entry, groups, args);
         }
-    }
-
-    private static Args[] repeated(Args args, int times) {
-        Args[] all = new Args[times];
-        Arrays.fill(all, args);
-        return all;
     }
 
     private static boolean isKill(CommandEntry entry) {
@@ -166,7 +165,7 @@ final class EveryGroup {
                 }
                 randomKeyOf(groups, weights, kept);
             }
-        }.submit(sizes, groups, repeated(sizeRequest, groups.length));
+        }.submit(sizes, groups, sizeRequest);
     }
 
     private void randomKeyOf(int[] groups, long[] weights, Args args) {
@@ -180,7 +179,7 @@ final class EveryGroup {
                 }
                 whole.reply(best, 0, best.length);
             }
-        }.submit(whole.entry(), groups, repeated(args, groups.length));
+        }.submit(whole.entry(), groups, args);
     }
 
     private static int pick(long[] weights) {

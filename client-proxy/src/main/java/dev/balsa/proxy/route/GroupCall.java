@@ -23,7 +23,7 @@ public final class GroupCall extends GroupRequests {
     /** Sends it; {@code replied} is called with the reply, which is no error; an empty array: its keys have moved. */
     public static void send(Router router, Pending whole, int group, CommandEntry entry, Args args,
             Consumer<byte[]> replied) {
-        new GroupCall(router, whole, replied).submit(entry, new int[] {group}, new Args[] {args});
+        new GroupCall(router, whole, replied).submit(entry, new int[] {group}, args);
     }
 
     @Override

@@ -34,8 +34,8 @@ abstract class GroupRequests implements ReplySink {
         return whole;
     }
 
-    /** Submits {@code requests[i]} to {@code groups[i]}; at least one. */
-    final void submit(CommandEntry entry, int[] groups, Args[] requests) {
+    /** Submits a request to each of these groups; at least one. */
+    final void submit(CommandEntry entry, int[] groups, Args request) {
         replies = new byte[groups.length][];
         parts = new Pending[groups.length];
         unanswered = groups.length;
@@ -46,8 +46,8 @@ abstract class GroupRequests implements ReplySink {
         }
         // All parts must exist before the first one is answered, which may happen at once.
         Pending[] submitted = parts;
-        for (int i = 0; i < submitted.length; i++) {
-            submit(submitted[i], requests[i]);
+        for (Pending part : submitted) {
+            submit(part, request);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.route;
 
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
@@ -32,6 +33,8 @@ public final class Router {
     public static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
     /** No group has the slot. */
     public static final String NOT_SERVED = "CLUSTERDOWN Hash slot not served";
+    /** Enough for an election; cluster-aware clients send a command again that is not answered in two seconds. */
+    private static final long LEADER_WAIT_MILLIS = 1_000;
 
     private final Mode mode;
     private final ClusterView view;
@@ -80,6 +83,10 @@ public final class Router {
         return commands.get();
     }
 
+    ClusterMap map() {
+        return view.map();
+    }
+
     /** Which group has which slots; another object whenever that has changed. */
     public SlotMap slots() {
         return view.slots();
@@ -94,11 +101,16 @@ public final class Router {
         SlotMap slots = view.slots();
         return switch (entry.kind()) {
             case KEYED, SPLIT -> slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
-            case ALL_GROUPS -> mode == Mode.PLAIN && slots.single() != SlotMap.NONE ? slots.single() : KEYLESS;
+            case ALL_GROUPS -> mode == Mode.PLAIN && isAlone(slots, entry) ? slots.single() : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
             case ONLY_GROUP -> slots.single() != SlotMap.NONE ? slots.single() : KEYLESS;
             case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB -> KEYLESS;
         };
+    }
+
+    /** Whether one group answers for all. Another one that has no slots may get some at any moment. */
+    private boolean isAlone(SlotMap slots, CommandEntry entry) {
+        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1 || !EverySlot.isFor(entry));
     }
 
     /** The first, for a cluster-aware client the first that is led here. */
@@ -168,21 +180,31 @@ public final class Router {
 
     /** Submits a command to the one group that its target names. */
     public void submit(Pending pending, Args args) {
+        submit(pending, args, pending.isPassedOn() || pending.slot() != SlotMap.NONE && passesOn(pending.slot()));
+    }
+
+    /**
+     * As {@link #submit}, for what another front has sent. That is never passed on: it could come to stand behind
+     * itself on a link, such as the one that a new leader has to its own port for a moment.
+     */
+    public void submitHere(Pending pending, Args args) {
+        submit(pending, args, false);
+    }
+
+    private void submit(Pending pending, Args args, boolean passesOn) {
         if (pending.unblocked() != null) {
             answerUnblocked(pending);
             return;
         }
         int group = pending.group();
-        boolean passesOn = pending.isPassedOn()
-                || pending.sender() == 0 && pending.slot() != SlotMap.NONE && passesOn(pending.slot());
         Backend backend = group == SlotMap.NONE ? null : passesOn ? view.backend(group) : backendOf(group);
         if (backend != null) {
             pending.servedBy(backend);
             // A cluster-aware client, or a front, is better off asking another node.
             pending.outcomePatienceMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
-        } else if (mode == Mode.CLUSTER) {
-            moved(pending, view.leaderAddress(group), args);
+        } else if (mode == Mode.CLUSTER && group != SlotMap.NONE) {
+            pending.notExecuted(new Refusal.NotLeader(""), args);
         } else {
             fail(pending, NOT_SERVED);
         }
@@ -341,21 +363,39 @@ public final class Router {
 
     /**
      * Deals with a refusal that is final. False: the request may be submitted again, after {@link Retry#delayMillis}.
+     *
+     * @param ofFront whether another front has sent it, which is better off asking another node than waiting here
      */
-    public boolean refused(Pending pending, Refusal refusal, Args args) {
+    public boolean refused(Pending pending, Refusal refusal, Args args, boolean ofFront) {
         switch (refusal) {
             case Refusal.Unavailable(String line) -> fail(pending, line);
-            case Refusal.NotLeader(String leader) -> {
+            case Refusal.NotLeader(String named) -> {
                 if (mode == Mode.PLAIN) {
                     return false;
                 }
-                moved(pending, leader.isEmpty() ? view.leaderAddress(pending.group()) : leader, args);
+                String leader = named.isEmpty() ? view.leaderAddress(pending.group()) : named;
+                if (!ofFront && (leader.isEmpty() || view.isHere(leader))) {
+                    awaitLeader(pending);
+                    return false;
+                }
+                moved(pending, leader, args);
             }
             case Refusal.Busy _, Refusal.Moving _ -> {
                 return false;
             }
         }
         return true;
+    }
+
+    /**
+     * Between two leaders, of which this node may be either, a cluster-aware client waits: it would pass CLUSTERDOWN on
+     * as an error, and MOVED to this very node would use up its few tries at once.
+     */
+    private void awaitLeader(Pending pending) {
+        if (pending.deadlineNanos() == 0) {
+            long millis = Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis());
+            pending.deadlineNanos(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        }
     }
 
     /**
@@ -398,7 +438,8 @@ public final class Router {
     }
 
     public void giveUp(Pending pending, Refusal refusal) {
-        fail(pending, Retry.errorLine(refusal));
+        boolean unled = mode == Mode.CLUSTER && refusal instanceof Refusal.NotLeader;
+        fail(pending, unled ? NOT_SERVED : Retry.errorLine(refusal));
     }
 
     private void moved(Pending pending, String leader, Args args) {

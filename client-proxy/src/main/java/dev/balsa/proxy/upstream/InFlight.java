@@ -20,6 +20,20 @@ final class InFlight {
     boolean begun;
     /** Whether it is a read that waits, and may as well do so at the next leader. */
     boolean waitsAnywhere;
+    boolean seen;
+
+    /** False the first time that it is called for a request. */
+    boolean isSeenAgain() {
+        boolean before = seen;
+        seen = true;
+        return before;
+    }
+
+    /** Whether its group is known to have another leader than the node at that address. */
+    boolean isLedElsewhere(LeaderSource leaders, String address) {
+        String leader = group < 0 ? "" : leaders.leaderAddress(group);
+        return !leader.isEmpty() && !leader.equals(address);
+    }
 
     Request request() {
         Request r = request;

@@ -191,6 +191,9 @@ final class LoopLinks {
             }
             if (link.key().group() != LinkKey.NO_GROUP && link.isLedElsewhere()) {
                 link.leave();
+            } else if (link.key().lane() == Lane.READS && link.waitsAtFormerLeader()) {
+                // One that is cut off from its group answers PING but no read, and those of all groups wait behind it.
+                link.close("a read waits at a node that leads its group no longer");
             }
         }
         for (String address : owing) {

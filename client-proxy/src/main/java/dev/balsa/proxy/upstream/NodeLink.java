@@ -134,6 +134,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         entry.request = request;
         entry.group = group;
         entry.begun = false;
+        entry.seen = false;
         entry.waitsAnywhere = key.lane() == Lane.BLOCKING && StreamRead.mayBeRepeated(request.spec(), args);
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
@@ -554,13 +555,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Whether another node is known to lead a group whose requests wait here: this one will not answer them. */
     boolean isLedElsewhere() {
-        for (InFlight entry : inFlight) {
-            String leader = entry.group < 0 ? "" : leaders.leaderAddress(entry.group);
-            if (!leader.isEmpty() && !leader.equals(key.address())) {
-                return true;
-            }
-        }
-        return false;
+        return inFlight.stream().anyMatch(entry -> entry.isLedElsewhere(leaders, key.address()));
+    }
+
+    /** Whether the first request was the first at the last call, too, and its group has another leader. */
+    boolean waitsAtFormerLeader() {
+        InFlight first = inFlight.peekFirst();
+        return first != null && first.isSeenAgain() && !first.begun && first.isLedElsewhere(leaders, key.address());
     }
 
     /** Has the leaders of the groups looked for whose requests wait here. */

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slots of a, b and c are 15495, 3300 and 7365: with three groups they belong to groups 3, 1 and 2. */
 class RoutingTest {
@@ -185,6 +187,27 @@ class RoutingTest {
                 return true;
             };
             assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.8:7379");
+            // Between two leaders a client waits.
+            group(1).refuse = (request, args) -> {
+                cluster.leaders.set(0, "");
+                request.notExecuted(new Refusal.NotLeader(""), args);
+                request.loop().execute(() -> cluster.leaders.set(0, "10.0.0.9:7379"));
+                return true;
+            };
+            assertThat(client.call("GET b")).isEqualTo("-MOVED 3300 10.0.0.9:7379");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "here"})
+    void a_cluster_client_is_never_sent_to_the_node_that_it_has_asked(String named) throws IOException {
+        AtomicInteger refusals = new AtomicInteger();
+        group(1).refuse = (request, args) -> {
+            request.notExecuted(new Refusal.NotLeader(refusals.incrementAndGet() < 4 ? named : "10.0.0.9:7379"), args);
+            return true;
+        };
+        try (RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.9:7379");
         }
     }
 
@@ -390,6 +413,17 @@ class RoutingTest {
             assertThat(front.call("PING")).isEqualTo("+PONG");
             client.send("SET", "b", "1");
             assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
+    void what_a_client_brings_for_a_slot_that_has_moved_is_passed_on_but_not_what_a_front_brings() throws IOException {
+        try (RawClient front = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(front.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
+            assertThat(client.call("SET b here")).isEqualTo("+OK");
+            cluster.onward = new FakeGroup(null);
+            assertThat(client.call("GET b")).isEqualTo("$-1");
+            assertThat(front.call("GET b")).isEqualTo("$4 here");
         }
     }
 

@@ -236,6 +236,16 @@ class NodeLinkTest {
     }
 
     @Test
+    void reads_do_not_wait_at_a_node_that_leads_no_longer() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("GET") ? ScriptedNode.SILENCE : "")) {
+            Asked waiting = read("GET a").on(group(node.address(), CALM));
+            awaitAsked(node, 1);
+            leaders.leader = "127.0.0.1:1";
+            assertThat(waiting.outcome()).isEqualTo("NotLeader() GET a");
+        }
+    }
+
+    @Test
     void an_unknown_outcome_is_that_of_one_request_only() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("SET a")
                 ? "-UNKNOWN The command may or may not take effect\r\n" : r.startsWith("SET") ? "+OK\r\n" : "")) {

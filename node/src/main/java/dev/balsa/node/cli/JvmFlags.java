@@ -26,16 +26,17 @@ final class JvmFlags {
         command.addAll(server());
         command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
         command.addAll(MemoryLimit.flagsOfNodes());
-        String more = System.getenv("BALSA_JAVA_OPTS");
-        if (more != null && !more.isBlank()) {
-            command.addAll(List.of(more.strip().split("\\s+")));
-        }
+        command.addAll(words(System.getenv().getOrDefault("BALSA_JAVA_OPTS", "")));
         archive(command, writesArchive);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(Balsa.class.getName());
         command.addAll(arguments);
         return command;
+    }
+
+    private static List<String> words(String flags) {
+        return flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
     }
 
     /** The flags of processes that serve. */
@@ -61,12 +62,7 @@ final class JvmFlags {
             // Made by `balsa train` for all processes that serve.
             command.add("-XX:AOTCache=" + archive);
             command.addAll(List.of("-XX:+VerifySharedSpaces", "-Xlog:aot=off", "-Xlog:cds=off"));
-            if (Runtime.version().feature() == 25) {
-                // No other version has these flags. The launcher says what they are for.
-                command.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+AOTCompileEagerly",
-                        "-XX:+UnlockDiagnosticVMOptions", "-XX:Tier0ProfileDelayFactor=1",
-                        "-XX:Tier2ProfileDelayFactor=10"));
-            }
+            command.addAll(words(System.getProperty("balsa.eager", "")));
         } else if (archive != null) {
             command.add("-XX:SharedArchiveFile=" + archive.replaceFirst("server([^/]*)$", "node$1"));
             // After a power cut it may not be whole, and the JVM would crash at every start.

@@ -5,8 +5,11 @@ import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Balance;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Levels;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.StatusTable;
+import dev.balsa.node.cluster.NodeLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -60,7 +63,17 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         if (json) {
             return report.json() + "\n";
         }
-        boolean alone = report.map().nodes().size() == 1;
-        return StatusTable.of(report, screen.columns()) + (alone ? "" : "\nbalance: " + Balance.next(report) + "\n");
+        List<String> notes = new ArrayList<>();
+        if (!Levels.below(report, NodeLevel.NEWEST).isEmpty()) {
+            notes.add("level: " + NodeLevel.HELD_BACK);
+        }
+        report.answers().stream().filter(answer -> answer.report() != null)
+                .flatMap(answer -> answer.report().text("moving").lines())
+                .forEach(line -> notes.add("moving: " + line));
+        if (report.map().nodes().size() > 1 || report.map().groups().size() > 1) {
+            notes.add("balance: " + Balance.next(report));
+        }
+        return StatusTable.of(report, screen.columns())
+                + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
     }
 }

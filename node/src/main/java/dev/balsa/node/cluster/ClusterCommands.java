@@ -90,6 +90,12 @@ public final class ClusterCommands {
         for (ClusterMap.Node node : view.map().nodes()) {
             text.append(line(roles, node)).append('\n');
         }
+        for (ClusterMap.Node leaving : view.leaders().gone()) {
+            // Clients expect each node that they ask to name itself, and a master for every slot.
+            if (leaving.id().equals(view.nodeId()) || view.leaders().leadsAny(leaving.id())) {
+                text.append(line(roles, leaving)).append('\n');
+            }
+        }
         reply.verbatim("txt", text.toString());
     }
 
@@ -100,7 +106,8 @@ public final class ClusterCommands {
         long epoch = 0;
         StringBuilder slots = new StringBuilder();
         for (ClusterMap.Group group : view.map().groups()) {
-            if (!node.equals(roles.leader(group.id()))) {
+            // Lettuce fails at slots that nobody has, and takes the word of any one node for it.
+            if (!node.equals(roles.master(group.id()))) {
                 continue;
             }
             epoch = Math.max(epoch, view.leaders().term(group.id()));
@@ -113,7 +120,7 @@ public final class ClusterCommands {
         }
         boolean alive = view.seemsAlive(node.id());
         return node.id() + " " + node.clusterAddress() + "@" + node.raftPort() + " "
-                + (self ? "myself," : "") + (roles.isMaster(node) ? "master" : "slave") + (alive ? "" : ",fail") + " "
+                + (self ? "myself," : "") + (followed == null ? "master" : "slave") + (alive ? "" : ",fail") + " "
                 + (followed == null ? "-" : followed.id()) + " 0 0 " + epoch + (alive ? " connected" : " disconnected")
                 + slots;
     }

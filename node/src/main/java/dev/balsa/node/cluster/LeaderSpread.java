@@ -30,8 +30,6 @@ public final class LeaderSpread {
     private static final long BACKOFF_MAX_MILLIS = 600_000;
     private static final long WISHED_BACKOFF_MILLIS = 1_000;
     private static final long WISHED_BACKOFF_MAX_MILLIS = 10_000;
-    /** Entries that may be on their way to a member that is caught up. */
-    private static final long LAG_MAX = 256;
 
     /** A group as this class sees it. Thread-safe. */
     public interface Led {
@@ -132,7 +130,7 @@ public final class LeaderSpread {
                 // It is getting a snapshot, which a new leader would have to begin again.
                 return false;
             }
-            ready |= follower.peer().equals(to) && follower.alive() && follower.lag() <= LAG_MAX;
+            ready |= follower.peer().equals(to) && follower.isUpToDate();
         }
         return ready;
     }

@@ -6,7 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -39,10 +40,12 @@ public final class LeaderTable {
     private volatile ClusterMap map;
     private volatile Map<String, ClusterMap.Node> byRaftAddress;
     private final SlotOwners owners;
+    /** Of the ids of groups that there was news of. */
+    private volatile int highest;
     /** By the ids of the groups. */
     private final AtomicReferenceArray<@Nullable Entry> entries = new AtomicReferenceArray<>(Slots.COUNT);
-    /** Ids of nodes that an earlier map had. */
-    private final Set<String> gone = ConcurrentHashMap.newKeySet();
+    /** Nodes that an earlier map had, by their ids. */
+    private final Map<String, ClusterMap.Node> gone = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     public LeaderTable(ClusterMap map) {
@@ -69,7 +72,18 @@ public final class LeaderTable {
 
     /** Whether a node was in the map, and is no longer. */
     public boolean isGone(String nodeId) {
-        return map.node(nodeId) == null && gone.contains(nodeId);
+        return map.node(nodeId) == null && gone.containsKey(nodeId);
+    }
+
+    /** A node's line in the map, or the one that it had; null if it never was in it. */
+    public ClusterMap.@Nullable Node lastKnown(String nodeId) {
+        ClusterMap.Node member = map.node(nodeId);
+        return member != null ? member : gone.get(nodeId);
+    }
+
+    /** The lines of the nodes that are gone. */
+    List<ClusterMap.Node> gone() {
+        return gone.values().stream().filter(node -> isGone(node.id())).toList();
     }
 
     /** Goes by another map from now on, if it is newer. */
@@ -79,7 +93,8 @@ public final class LeaderTable {
                 return;
             }
             byRaftAddress = byRaftAddress(newer);
-            map.nodes().stream().map(ClusterMap.Node::id).filter(id -> newer.node(id) == null).forEach(gone::add);
+            map.nodes().stream().filter(node -> newer.node(node.id()) == null)
+                    .forEach(node -> gone.put(node.id(), node));
             map = newer;
             owners.take(newer);
         }
@@ -99,15 +114,23 @@ public final class LeaderTable {
         ClusterMap.Node node;
         synchronized (this) {
             Entry before = entry(group);
-            node = nodeAt(raftAddress);
+            node = leaderAt(raftAddress);
             boolean same = before.isOf(term, raftAddress);
             if (term < before.term() || same && Objects.equals(node, before.leader())) {
                 return;
             }
             long news = same || raftAddress == null ? 0 : 1;
+            highest = Math.max(highest, group);
             entries.set(group, new Entry(term, raftAddress, node, before.leaders() + news));
         }
         listeners.forEach(listener -> listener.changed(group, node, term));
+    }
+
+    /** One that was taken out of the map leads until it has handed over. */
+    private ClusterMap.@Nullable Node leaderAt(@Nullable String raftAddress) {
+        ClusterMap.Node member = nodeAt(raftAddress);
+        return member != null ? member
+                : gone.values().stream().filter(node -> node.raftAddress().equals(raftAddress)).findAny().orElse(null);
     }
 
     /** The node that leads a group, null if nobody is known to. */
@@ -150,6 +173,18 @@ public final class LeaderTable {
             }
         }
         return led;
+    }
+
+    /** The groups that a node leads, with their terms; those, too, that are being founded. */
+    public SortedMap<Integer, Long> termsOf(String nodeId) {
+        SortedMap<Integer, Long> terms = new TreeMap<>();
+        for (int group = 0; group <= highest; group++) {
+            Entry entry = entry(group);
+            if (entry.leader() != null && entry.leader().id().equals(nodeId)) {
+                terms.put(group, entry.term());
+            }
+        }
+        return terms;
     }
 
     public void listen(Listener listener) {

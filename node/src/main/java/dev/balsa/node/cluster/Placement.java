@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Which nodes have a replica of which group, where not all have every one: as many each as the others, in as many zones
@@ -20,10 +21,12 @@ public final class Placement {
     private final TreeMap<String, String> zones;
     private final TreeMap<String, Integer> counts = new TreeMap<>();
     private final String whole;
+    private final int allZones;
 
     private Placement(Map<String, String> zones, String whole) {
         this.zones = new TreeMap<>(zones);
         this.whole = whole;
+        this.allZones = zones(this.zones.keySet());
         this.zones.keySet().forEach(node -> counts.put(node, 0));
     }
 
@@ -39,6 +42,16 @@ public final class Placement {
         }
         return new Placement(zones, zones.containsKey(wished.whole()) ? wished.whole() : "")
                 .place(map.groups(), all, Math.min(wished.replicas(), zones.size()));
+    }
+
+    /** Who is to found each of so many more groups. */
+    public static List<List<String>> founders(ClusterMap map, int count, Wishes.Spread wished,
+            Map<String, String> zones) {
+        List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
+        int first = rows.stream().mapToInt(ClusterMap.Group::id).max().orElse(0) + 1;
+        IntStream.range(first, first + count).forEach(id -> rows.add(new ClusterMap.Group(id, List.of(), List.of())));
+        return of(new ClusterMap(map.epoch(), map.nodes(), rows), wished, zones).stream()
+                .skip(map.groups().size()).map(ClusterMap.Group::members).toList();
     }
 
     /** Each node's zone; where nothing is known its host is one. */
@@ -134,7 +147,7 @@ public final class Placement {
 
     /** Brings a group into more zones, if there are some that it is not in. */
     private void widen(List<String> row) {
-        while (row.size() < zones.size()) {
+        while (zones(row) < Math.min(row.size(), allZones)) {
             String coming = coming(row);
             String leaving = row.stream().filter(node -> !node.equals(whole))
                     .max(Comparator.comparingInt((String node) -> zonesAfter(row, node, coming))

@@ -16,7 +16,8 @@ import java.util.Map;
  * <p>Nodes with one host share its processors, and spreading would only cost more of them: three leaders in one process
  * write together, and send to each follower together. So one node of a machine leads for all.
  *
- * <p>What operators wish comes first. Stateless.
+ * <p>What operators wish comes first, then what the balance has chosen by load, which changes nothing for other groups.
+ * Stateless.
  */
 public final class PreferredLeaders {
     private PreferredLeaders() {}
@@ -32,7 +33,10 @@ public final class PreferredLeaders {
                 break;
             }
         }
-        return leader;
+        String chosen = wishes.chosen().getOrDefault(group.id(), "");
+        boolean counts = group.members().contains(chosen) && !wishes.drained().contains(chosen)
+                && !leader.equals(wishes.leaders().get(group.id()));
+        return counts ? chosen : leader;
     }
 
     /** @param led how many of the groups before each machine leads */

@@ -52,6 +52,11 @@ final class Roles {
         return leaders.get(group);
     }
 
+    /** Its leader, or the member who stands in for one. */
+    ClusterMap.@Nullable Node master(int group) {
+        return firsts.get(group);
+    }
+
     boolean isMaster(ClusterMap.Node node) {
         return masters.contains(node);
     }

@@ -4,30 +4,44 @@ import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.SlotMap;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 
 /**
  * Which group has which slots. The map says what clients are told, and follows when slots have arrived; the replicas
- * here know it earlier, from the groups' own logs. Of two stories about a slot the one with the higher turn is newer.
- * Thread-safe: read without a lock.
+ * here know it earlier, from the groups' own logs, and so do other nodes. Of two stories about a slot the one with the
+ * higher turn is newer. Thread-safe: read without a lock.
  */
 public final class SlotOwners {
+    private static final long STAMP_FACTOR = 0x9E3779B97F4A7C15L;
+
     private final int[] turns = new int[Slots.COUNT];
     private final int[] groups = new int[Slots.COUNT];
     private volatile SlotMap told;
     private volatile SlotMap actual;
+    private volatile long stamp;
+    private BitSet there;
 
     SlotOwners(ClusterMap map) {
         told = new SlotMap(map);
         actual = told;
+        there = ids(map);
+    }
+
+    private static BitSet ids(ClusterMap map) {
+        BitSet ids = new BitSet();
+        map.groups().forEach(group -> ids.set(group.id()));
+        return ids;
     }
 
     /** Another map counts. */
     synchronized void take(ClusterMap newer) {
         told = new SlotMap(newer);
+        there = ids(newer);
         refresh();
     }
 
@@ -73,6 +87,40 @@ public final class SlotOwners {
         refresh();
     }
 
+    /** The same at two nodes that know the same of slots that have moved; 0: none have. */
+    public long stamp() {
+        return stamp;
+    }
+
+    /** The slots that have moved, for {@link #learn}: first, last, group and turn of each run. */
+    public synchronized String text() {
+        StringJoiner runs = new StringJoiner(" ");
+        int first = 0;
+        for (int end = 1; end <= Slots.COUNT; end++) {
+            if (end == Slots.COUNT || turns[end] != turns[first] || groups[end] != groups[first]) {
+                if (turns[first] != 0) {
+                    runs.add(first + ":" + (end - 1) + ":" + groups[first] + ":" + turns[first]);
+                }
+                first = end;
+            }
+        }
+        return runs.toString();
+    }
+
+    /** Takes what is news of another node's {@link #text}. */
+    public synchronized void learn(String text) {
+        boolean news = false;
+        for (String run : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
+            int[] numbers = Arrays.stream(run.split(":", -1)).mapToInt(Integer::parseInt).toArray();
+            for (int slot = numbers[0]; slot <= numbers[1]; slot++) {
+                news |= note(slot, numbers[2], numbers[3]);
+            }
+        }
+        if (news) {
+            refresh();
+        }
+    }
+
     private boolean note(int slot, int group, int turn) {
         boolean newer = turn > turns[slot];
         if (newer) {
@@ -84,6 +132,12 @@ public final class SlotOwners {
 
     private void refresh() {
         SlotMap map = told;
-        actual = new SlotMap(slot -> turns[slot] == 0 ? map.groupOf(slot) : groups[slot]);
+        // Of a group that has ended the map has the newer story, and one that is not in it yet cannot be asked.
+        actual = new SlotMap(slot -> turns[slot] != 0 && there.get(groups[slot]) ? groups[slot] : map.groupOf(slot));
+        long sum = 0;
+        for (int turn : turns) {
+            sum = sum * STAMP_FACTOR + turn;
+        }
+        stamp = sum;
     }
 }

@@ -15,8 +15,9 @@ import java.util.TreeMap;
  * @param coming those that are on their way to it
  * @param leaving those that wait for the end of a step
  * @param orders those that are still to go elsewhere, by the group that gets them
+ * @param ended whether it has none, and never will have any
  */
-public record SlotsShown(BitSet held, BitSet coming, BitSet leaving, Map<Integer, BitSet> orders) {
+public record SlotsShown(BitSet held, BitSet coming, BitSet leaving, Map<Integer, BitSet> orders, boolean ended) {
     /** @param group as the map has it, which is right if none of its slots has ever moved */
     public static SlotsShown of(ClusterMap.Group group, RespReply reply) throws IOException {
         if (!(reply instanceof RespReply.Array(List<RespReply> items)) || items.size() < 4) {
@@ -29,7 +30,12 @@ public record SlotsShown(BitSet held, BitSet coming, BitSet leaving, Map<Integer
             orders.put(Integer.valueOf(words.get(i)), Slots.parse(words.get(i + 1)));
         }
         return new SlotsShown(words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1)),
-                Slots.parse(words.get(2)), Slots.parse(words.get(3)), orders);
+                Slots.parse(words.get(2)), Slots.parse(words.get(3)), orders, words.getLast().equals("ended"));
+    }
+
+    /** Whether slots are on their way, or ordered elsewhere. */
+    public boolean isMoving() {
+        return !coming.isEmpty() || !leaving.isEmpty() || !orders.isEmpty();
     }
 
     /** How many are still to go to another group. */

@@ -1,6 +1,6 @@
 package dev.balsa.node.feed;
 
-import dev.balsa.node.mirror.GroupOnlookers;
+import dev.balsa.node.replication.GroupOnlookers;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -28,9 +28,9 @@ final class FeedBackend implements Backend {
     private volatile long bytesMax;
     private volatile boolean open;
 
-    FeedBackend(HostedGroup group, GroupOnlookers onlookers) {
+    FeedBackend(HostedGroup group) {
         this.group = group;
-        this.onlookers = onlookers;
+        this.onlookers = group.slots().onlookers();
         feed = new GroupFeed(group, this::serveSoon);
     }
 

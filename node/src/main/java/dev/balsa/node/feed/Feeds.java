@@ -1,6 +1,5 @@
 package dev.balsa.node.feed;
 
-import dev.balsa.node.mirror.Mirror;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replication.HostedGroup;
@@ -14,13 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** The feeds of all groups of a node. Thread-safe. */
 public final class Feeds {
     private final List<FeedBackend> groups = new CopyOnWriteArrayList<>();
-    private final Mirror mirror;
     private final Supplier<String> missing;
     private volatile long bytesMax;
 
     /** @param missing why not all groups are here; empty: they are */
-    public Feeds(List<HostedGroup> groups, Mirror mirror, Settings settings, Supplier<String> missing) {
-        this.mirror = mirror;
+    public Feeds(List<HostedGroup> groups, Settings settings, Supplier<String> missing) {
         this.missing = missing;
         groups.forEach(this::add);
         settings.onChange("feed-max-bytes", value -> {
@@ -32,7 +29,7 @@ public final class Feeds {
 
     /** A group more is here. */
     public void add(HostedGroup group) {
-        FeedBackend feed = new FeedBackend(group, mirror.onlookers(group));
+        FeedBackend feed = new FeedBackend(group);
         feed.keep(bytesMax);
         groups.add(feed);
     }

@@ -2,14 +2,12 @@ package dev.balsa.node.lending;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.Loans.Change;
 import dev.balsa.node.engine.shared.Loans.Outcome;
-import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.moving.Groups;
 import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -160,9 +158,7 @@ public final class LoanSteward {
     /** A group ends only when all its lenders have back what it has changed. */
     private boolean hasEnded(int home) throws IOException, InterruptedException {
         HostedGroup keeper = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
-        SharedMap newest = Groups.get(keeper.newestMap());
-        ClusterMap map = newest.epoch() == 0 ? groups.leaders().map() : ClusterMapCodec.decode(newest.bytes());
-        return map.group(home) == null;
+        return groups.map(Groups.get(keeper.newest(Keyspace::cluster))).group(home) == null;
     }
 
     /** The home brings its lenders what they have lent. */

@@ -6,6 +6,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
+import dev.balsa.node.replication.GroupOnlookers;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.Onlooker;
 import dev.balsa.node.takeover.SlotsEmptied;
@@ -38,9 +39,9 @@ final class GroupEffects extends EffectOutput implements Onlooker {
      * @param alone whether there is no other group
      * @param first whether this one tells of what all groups have, functions
      */
-    GroupEffects(HostedGroup group, GroupOnlookers onlookers, EffectStream stream, boolean alone, boolean first) {
+    GroupEffects(HostedGroup group, EffectStream stream, boolean alone, boolean first) {
         this.group = group;
-        this.onlookers = onlookers;
+        this.onlookers = group.slots().onlookers();
         this.stream = stream;
         this.alone = alone;
         this.first = first;

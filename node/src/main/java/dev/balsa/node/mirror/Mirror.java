@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -49,7 +48,6 @@ public final class Mirror {
     private final FullCopy.Place place;
     private final EffectStream stream = new EffectStream();
     private final List<GroupEffects> effects = new ArrayList<>();
-    private final Map<HostedGroup, GroupOnlookers> onlookers = new ConcurrentHashMap<>();
     private final List<StreamReader> waiting = new ArrayList<>();
     private @Nullable StandBy standBy;
     private boolean copying;
@@ -117,16 +115,10 @@ public final class Mirror {
         return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
     }
 
-    /** Where others follow a group, too. */
-    public GroupOnlookers onlookers(HostedGroup group) {
-        return onlookers.computeIfAbsent(group, GroupOnlookers::new);
-    }
-
     /** Groups have come or gone: whoever follows gets a new copy, of all that there are. */
     public void groupsChanged() {
         synchronized (moments) {
             synchronized (this) {
-                onlookers.keySet().retainAll(groups);
                 effects.forEach(GroupEffects::end);
                 if (!effects.isEmpty()) {
                     effects.clear();
@@ -349,7 +341,7 @@ public final class Mirror {
         }
         if (effects.isEmpty()) {
             for (HostedGroup group : groups) {
-                effects.add(new GroupEffects(group, onlookers(group), stream, groups.size() == 1, effects.isEmpty()));
+                effects.add(new GroupEffects(group, stream, groups.size() == 1, effects.isEmpty()));
             }
         }
         writes = true;

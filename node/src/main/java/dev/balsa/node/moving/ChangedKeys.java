@@ -1,44 +1,60 @@
 package dev.balsa.node.moving;
 
-import dev.balsa.node.engine.KeyChanges;
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keys that have changed since they were sent: they are sent again, as they are by then, so nothing piles up. Owned by
  * the loop of the group that they leave.
  */
-final class ChangedKeys implements KeyChanges.Follower {
+final class ChangedKeys {
     /** Beyond that the copy is made anew. */
     private static final int KEYS_MAX = 1 << 20;
 
     private final BitSet slots;
-    private final Set<Name> names = new LinkedHashSet<>();
+    private final SequencedSet<Name> names = new LinkedHashSet<>();
     private boolean lost;
 
     /** Equal by content. */
-    record Name(int database, ByteBuffer key) {}
+    record Name(int database, ByteBuffer content) {
+        /** Not to be changed. */
+        @SuppressWarnings("ByteBufferBackingArray") // It wraps a whole array.
+        byte[] key() {
+            return content.array();
+        }
+
+        /** The reference of the key, or {@link Keyspace#MISSING}. */
+        int find(Keyspace keyspace) {
+            return keyspace.database(database).find(key(), 0, content.capacity());
+        }
+    }
 
     ChangedKeys(BitSet slots) {
         this.slots = slots;
     }
 
-    @Override
-    public void changed(int database, byte[] key, int offset, int length) {
-        if (slots.get(Slots.slot(key, offset, length)) && !lost) {
-            names.add(new Name(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length))));
-            lost = names.size() > KEYS_MAX;
-        }
+    /** Whether a key is in the slots that move. */
+    boolean concern(byte[] key, int offset, int length) {
+        return !lost && slots.get(Slots.slot(key, offset, length));
     }
 
-    @Override
-    public void allChanged() {
+    void add(Name name) {
+        names.add(name);
+        lost |= names.size() > KEYS_MAX;
+    }
+
+    /** The key is sent as it is now. */
+    void remove(Name name) {
+        names.remove(name);
+    }
+
+    /** Anything may have changed. */
+    void lose() {
         lost = true;
     }
 
@@ -56,19 +72,8 @@ final class ChangedKeys implements KeyChanges.Follower {
         return names;
     }
 
-    /** The key is sent as it is now. */
-    void sent(int database, byte[] key) {
-        names.remove(new Name(database, ByteBuffer.wrap(key)));
-    }
-
-    /** Takes one out, null if there is none. */
-    @Nullable Name take() {
-        Iterator<Name> all = names.iterator();
-        if (!all.hasNext()) {
-            return null;
-        }
-        Name first = all.next();
-        all.remove();
-        return first;
+    /** The one that has waited longest. */
+    Name first() {
+        return names.getFirst();
     }
 }

@@ -2,27 +2,24 @@ package dev.balsa.node.moving;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
+import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
 import dev.balsa.node.cluster.SlotSpread;
+import dev.balsa.node.cluster.SlotsShown;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.GroupPlan;
-import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,27 +40,16 @@ public final class GroupSteward {
 
     private final List<HostedGroup> hosted;
     private final Groups groups;
-    private final IntFunction<@Nullable HostedGroup> founding;
+    private final NodeAnswers nodes;
     private volatile boolean busy;
     private int looks;
     private String told = "";
 
-    /**
-     * @param hosted the groups that serve; the first one keeps map and plan
-     * @param founding the replica here of a group that is being founded
-     */
-    public GroupSteward(List<HostedGroup> hosted, Groups groups, IntFunction<@Nullable HostedGroup> founding) {
+    /** @param hosted the groups that serve; the first one keeps map and plan */
+    public GroupSteward(List<HostedGroup> hosted, Groups groups, NodeAnswers nodes) {
         this.hosted = hosted;
         this.groups = groups;
-        this.founding = founding;
-    }
-
-    /** What a group says of its slots. */
-    private record Seen(int id, BitSet held, boolean moving, boolean ended, Set<Integer> targets) {
-        static Seen of(ClusterMap.Group row, SlotStates slots) {
-            return new Seen(row.id(), slots.version() == 0 ? row.slotSet() : slots.held(), slots.isMoving(),
-                    slots.isEnded(), new HashSet<>(slots.orders().keySet()));
-        }
+        this.nodes = nodes;
     }
 
     /** Called about once a second. */
@@ -97,8 +83,7 @@ public final class GroupSteward {
 
     private void step(ClusterState state) throws IOException, InterruptedException {
         GroupPlan plan = state.groups();
-        ClusterMap map = state.map().epoch() == 0 ? groups.leaders().map()
-                : ClusterMapCodec.decode(state.map().bytes());
+        ClusterMap map = groups.map(state);
         Wishes standing = standing(plan, map);
         if (!standing.equals(plan.wishes())) {
             change(plan.with(standing));
@@ -112,13 +97,13 @@ public final class GroupSteward {
             return;
         }
         looks = 0;
-        List<Seen> all = seen(map);
-        List<Integer> staying =
-                all.stream().filter(group -> !group.ended).map(Seen::id).limit(plan.wished()).toList();
+        Map<ClusterMap.Group, SlotsShown> all = groups.shown(map);
+        List<Integer> staying = all.entrySet().stream().filter(group -> !group.getValue().ended())
+                .map(group -> group.getKey().id()).limit(plan.wished()).toList();
         if (staying.size() < plan.wished()) {
-            List<String> nodes = map.nodes().stream().map(ClusterMap.Node::id).toList();
-            change(plan.found(plan.wished() - staying.size(), ids(map), nodes));
-        } else if (spread(all, staying, map) && end(all, staying, map)) {
+            change(plan.found(ids(map), Placement.founders(map, plan.wished() - staying.size(),
+                    plan.wishes().spread(), Placement.zones(map, nodes.zones(map), _ -> true))));
+        } else if (spread(all, staying, map) && end(staying, map)) {
             LOG.info("there are {} groups now, as wished", plan.wished());
             change(plan.wish(0, ids(map)));
         }
@@ -149,90 +134,64 @@ public final class GroupSteward {
     private void found(GroupPlan plan, ClusterMap map) throws IOException, InterruptedException {
         boolean there = plan.founding().keySet().stream().allMatch(id -> map.group(id) != null);
         boolean possible = plan.founding().values().stream().flatMap(List::stream).allMatch(id -> map.node(id) != null);
-        if (there || plan.wished() == 0 || !possible) {
+        if (there || !possible) {
             // Where a founder has left the cluster, the others found it anew under another number.
+            looks = 0;
             change(plan.founded());
-        } else if (areLed(plan)) {
-            List<String> members = map.nodes().stream().map(ClusterMap.Node::id).toList();
+        } else if (plan.founding().keySet().stream().allMatch(id -> groups.leaders().leader(id) != null)) {
+            // A node may have come since.
+            List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
             List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
-            plan.founding().keySet().forEach(id -> rows.add(new ClusterMap.Group(id, List.of(), members)));
+            plan.founding().forEach((id, founders) ->
+                    rows.add(new ClusterMap.Group(id, List.of(), plan.wishes().spread().isAll() ? all : founders)));
             if (groups.follow(new ClusterMap(map.epoch(), map.nodes(), rows))) {
                 LOG.info("groups {} are founded", plan.founding().keySet());
             }
         } else if (++looks > FOUNDING_LOOKS) {
             LOG.warn("groups {} are given up: not all nodes have founded them in two minutes. Nothing else has changed;"
                     + " when all nodes are up, ask for them again", plan.founding().keySet());
+            looks = 0;
             change(plan.givenUp());
         }
     }
 
-    private boolean areLed(GroupPlan plan) throws IOException, InterruptedException {
-        for (int id : plan.founding().keySet()) {
-            HostedGroup replica = founding.apply(id);
-            if (replica == null || replica.raft().leadership().leader() == null) {
-                return false;
-            }
-            var _ = Groups.get(replica.newest(Keyspace::cluster));
-        }
-        return true;
-    }
-
     // -- slots ------------------------------------------------------------------------------------------------------
 
-    private List<Seen> seen(ClusterMap map) throws IOException, InterruptedException {
-        List<Seen> all = new ArrayList<>();
-        for (ClusterMap.Group row : map.groups()) {
-            HostedGroup group = hosted.stream().filter(here -> here.spec().id() == row.id()).findFirst()
-                    .orElseThrow(() -> new IOException("group " + row.id() + " is not open here yet"));
-            all.add(Groups.get(group.newest(now -> Seen.of(row, now.slots()))));
-        }
-        return all;
-    }
-
     /** Orders what has to move; true: nothing has, and the map says so. */
-    private boolean spread(List<Seen> all, List<Integer> staying, ClusterMap map)
+    private boolean spread(Map<ClusterMap.Group, SlotsShown> all, List<Integer> staying, ClusterMap map)
             throws IOException, InterruptedException {
         boolean moving = false;
         TreeMap<Integer, BitSet> held = new TreeMap<>();
-        int count = 0;
-        for (Seen group : all) {
-            moving |= group.moving;
-            count += group.held.cardinality();
-            held.put(group.id, group.held);
-            if (!staying.containsAll(group.targets)) {
+        for (Map.Entry<ClusterMap.Group, SlotsShown> group : all.entrySet()) {
+            moving |= group.getValue().isMoving();
+            held.put(group.getKey().id(), group.getValue().held());
+            if (!staying.containsAll(group.getValue().orders().keySet())) {
                 // Somebody has ordered slots into a group that is to end.
-                Groups.get(groups.ask(group.id, words("BALSA", "SLOTS", "CANCEL")));
+                Groups.get(groups.ask(group.getKey().id(), words("BALSA", "SLOTS", "CANCEL")));
             }
         }
         // The groups were asked one after the other: slots may have moved meanwhile.
-        if (moving || count != Slots.COUNT) {
+        if (moving || held.values().stream().mapToInt(BitSet::cardinality).sum() != Slots.COUNT) {
             return false;
         }
         List<SlotSpread.Move> moves = SlotSpread.of(held, staying);
         for (SlotSpread.Move move : moves) {
-            BitSet own = row(map, move.source()).slotSet();
-            Groups.get(groups.ask(move.source(), words("BALSA", "SLOTS", "ORDER", Slots.text(own), move.target(),
-                    Slots.text(move.slots()))));
+            groups.order(Objects.requireNonNull(map.group(move.source())), move.target(), move.slots());
         }
-        return moves.isEmpty() && all.stream().allMatch(group -> row(map, group.id).slotSet().equals(group.held));
-    }
-
-    private static ClusterMap.Group row(ClusterMap map, int group) {
-        return Objects.requireNonNull(map.group(group));
+        return moves.isEmpty() && map.groups().stream().allMatch(group -> group.slotSet().equals(held.get(group.id())));
     }
 
     // -- fewer groups -----------------------------------------------------------------------------------------------
 
     /** Takes groups out of the map that are not to stay; true: there is none. */
-    private boolean end(List<Seen> all, List<Integer> staying, ClusterMap map)
-            throws IOException, InterruptedException {
-        if (all.size() == staying.size()) {
+    private boolean end(List<Integer> staying, ClusterMap map) throws IOException, InterruptedException {
+        if (map.groups().size() == staying.size()) {
             return true;
         }
-        for (Seen group : all) {
+        for (int group : ids(map)) {
             // From then on it takes no slots: else some could come while it closes.
-            if (!staying.contains(group.id)
-                    && Groups.number(groups.ask(group.id, words("BALSA", "SLOTS", "END", ""))) != 1) {
+            if (!staying.contains(group)
+                    && Groups.number(Groups.get(groups.ask(group, words("BALSA", "SLOTS", "END", "")))) != 1) {
                 return false;
             }
         }

@@ -4,15 +4,23 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.SlotOwners;
+import dev.balsa.node.cluster.SlotsShown;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.GroupPlan;
 import dev.balsa.node.engine.shared.SlotStates.Outcome;
+import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +39,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backends, EventLoop loop,
         BooleanSupplier mayMove) {
-    private static final int TIMEOUT_SECONDS = 20;
+    /** Why {@code mayMove} says no. */
+    public static final String MAY_NOT_MOVE = "slots move only while appendfsync is 'always' and feed-max-bytes 0";
+    static final long TIMEOUT_MILLIS = 20_000;
+    private static final int LEADER_SECONDS = 10;
+    private static final int LOOK_MILLIS = 100;
 
     SlotOwners owners() {
         return leaders.owners();
@@ -45,12 +57,12 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     }
 
     /** Has the first group keep the map that follows this one; false: somebody else was faster. */
-    boolean follow(ClusterMap changed) throws IOException, InterruptedException {
+    public boolean follow(ClusterMap changed) throws IOException, InterruptedException {
         return isDone(ask(0, words("BALSA", "SETMAP", ClusterMapCodec.encode(changed.next()))));
     }
 
     /** As {@link #follow}, of what is wished of the groups. */
-    boolean set(GroupPlan next) throws IOException, InterruptedException {
+    public boolean set(GroupPlan next) throws IOException, InterruptedException {
         return isDone(ask(0, words("BALSA", "SETGROUPS", next.toBytes())));
     }
 
@@ -61,10 +73,10 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
 
     /** Waits for an answer. */
     public static <T> T get(CompletableFuture<T> answer) throws IOException, InterruptedException {
-        return get(answer, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+        return get(answer, TIMEOUT_MILLIS);
     }
 
-    static <T> T get(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException {
+    public static <T> T get(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException {
         try {
             return answer.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -74,18 +86,50 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
         }
     }
 
-    static long number(CompletableFuture<RespReply> answer) throws IOException, InterruptedException {
-        return get(answer) instanceof RespReply.Int(long value) ? value : -1;
+    /** -1 if it is none. */
+    static long number(RespReply answer) {
+        return answer instanceof RespReply.Int(long value) ? value : -1;
     }
 
-    static Outcome outcome(CompletableFuture<RespReply> answer) throws IOException, InterruptedException {
-        return outcome(answer, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
-    }
-
-    static Outcome outcome(CompletableFuture<RespReply> answer, long millis) throws IOException, InterruptedException {
-        if (get(answer, millis) instanceof RespReply.Simple(String text)) {
+    static Outcome outcome(RespReply answer) throws IOException {
+        if (answer instanceof RespReply.Simple(String text)) {
             return Outcome.valueOf(text);
         }
         throw new IOException("an answer that was not expected");
+    }
+
+    /** Map and wishes; waits while the first group changes its leader, or is still taking this node in. */
+    static ClusterState newest(HostedGroup first) throws IOException, InterruptedException {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS);
+        while (true) {
+            try {
+                return get(first.newest(Keyspace::cluster));
+            } catch (IOException e) {
+                if (System.nanoTime() - until > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            }
+        }
+    }
+
+    /** The map that belongs to a state of the first group. */
+    public ClusterMap map(ClusterState state) {
+        return state.map().epoch() == 0 ? leaders.map() : ClusterMapCodec.decode(state.map().bytes());
+    }
+
+    /** What groups say of their slots, after everything that is committed by now. */
+    Map<ClusterMap.Group, SlotsShown> shown(ClusterMap map) throws IOException, InterruptedException {
+        Map<ClusterMap.Group, SlotsShown> all = new LinkedHashMap<>();
+        for (ClusterMap.Group group : map.groups()) {
+            all.put(group, SlotsShown.of(group, get(ask(group.id(), words("BALSA", "SLOTS", "SHOW")))));
+        }
+        return all;
+    }
+
+    /** Has a group send those of these slots that it has to another. */
+    public void order(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
+        get(ask(source.id(),
+                words("BALSA", "SLOTS", "ORDER", Slots.text(source.slotSet()), target, Slots.text(slots))));
     }
 }

@@ -32,9 +32,9 @@ public final class MigrationCommands {
     }
 
     /** @param first the group that keeps map and wishes */
-    public MigrationCommands(ClusterView view, HostedGroup first, Groups groups) {
+    public MigrationCommands(ClusterView view, HostedGroup first, Groups groups, NodeAnswers nodes) {
         this.view = view;
-        this.migrations = new Migrations(first, groups);
+        this.migrations = new Migrations(first, groups, nodes);
     }
 
     public List<AdminRow> table() {
@@ -45,7 +45,7 @@ public final class MigrationCommands {
 
     private AdminRow row(String name, Body body) {
         return new AdminRow("cluster|" + name, call -> {
-            if (!RedisOrders.refuses(view, call)) {
+            if (!call.lacksCluster(view)) {
                 List<String> words = words(call);
                 call.answerFrom(reply -> body.run(words, reply));
             }

@@ -4,7 +4,9 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.SlotsShown;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
@@ -14,10 +16,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -27,9 +30,12 @@ import java.util.function.Predicate;
 final class Migrations {
     private static final int ENDED_KEPT = 100;
     private static final int ID_BYTES = 20;
+    private static final int LOOK_MILLIS = 100;
+    private static final int FOUNDING_LOOKS = 300;
 
     private final HostedGroup first;
     private final Groups groups;
+    private final NodeAnswers nodes;
     private final SecureRandom random = new SecureRandom();
     private final List<Task> tasks = new ArrayList<>();
 
@@ -51,15 +57,15 @@ final class Migrations {
     }
 
     /** @param first the group that keeps map and wishes */
-    Migrations(HostedGroup first, Groups groups) {
+    Migrations(HostedGroup first, Groups groups, NodeAnswers nodes) {
+        this.nodes = nodes;
         this.first = first;
         this.groups = groups;
     }
 
     /** Orders all, or nothing. */
     synchronized List<Task> begin(List<Wish> wishes) throws IOException, InterruptedException {
-        ClusterMap map = groups.leaders().map();
-        requirePossible(map);
+        requirePossible();
         List<Task> begun = new ArrayList<>();
         Map<ClusterMap.Group, SlotsShown> shown = shown();
         BitSet taken = new BitSet();
@@ -70,11 +76,13 @@ final class Migrations {
                         + " cancel that first");
             }
             taken.or(wish.slots());
-            begun.add(task(wish, map));
+        }
+        for (Wish wish : wishes) {
+            begun.add(task(wish));
         }
         try {
             for (Task task : begun) {
-                for (ClusterMap.Group source : map.groups()) {
+                for (ClusterMap.Group source : shown.keySet()) {
                     order(source, task.group(), task.wish().slots());
                 }
             }
@@ -86,26 +94,59 @@ final class Migrations {
         return begun;
     }
 
-    private void requirePossible(ClusterMap map) throws IOException, InterruptedException {
-        if (!Groups.get(first.newest(Keyspace::cluster)).groups().isDone()) {
+    private void requirePossible() throws IOException, InterruptedException {
+        if (!Groups.newest(first).groups().isDone()) {
             throw new IllegalStateException("the number of groups is changing, and slots move with it: wait for the"
                     + " end, or end it with 'balsa cluster cancel'");
         }
-        if (!map.nodes().stream().allMatch(node -> Placement.hasAll(map, node.id()))) {
-            throw new IllegalStateException("slots move only while every node has every group. First: balsa cluster"
-                    + " replicas all --wait 600");
-        }
         if (!groups.mayMove().getAsBoolean()) {
-            throw new IllegalStateException(SlotSender.MAY_NOT_MOVE);
+            throw new IllegalStateException(Groups.MAY_NOT_MOVE);
         }
     }
 
-    /** Of the groups that a node leads, the one with the fewest slots gets them. */
-    private Task task(Wish wish, ClusterMap map) {
-        ClusterMap.Group target = map.groups().stream().filter(group -> leader(group).equals(wish.node()))
-                .min(Comparator.comparingInt(group -> group.slotSet().cardinality()))
-                .orElseThrow(() -> new IllegalStateException("node " + wish.node() + " leads no group, and slots belong"
-                        + " to groups. Give it one first: balsa cluster groups N, balsa cluster lead GROUP NODE"));
+    /** Of the groups that a node leads, or is to, the one with the fewest slots; if there is none, a new one. */
+    private ClusterMap.Group groupOf(String node) throws IOException, InterruptedException {
+        Wishes wishes = first.cluster().groups().wishes();
+        Optional<ClusterMap.Group> led = groups.leaders().map().groups().stream()
+                .filter(group -> leader(group).equals(node) || node.equals(wishes.leaders().get(group.id())))
+                .min(Comparator.comparingInt(group -> group.slotSet().cardinality()));
+        if (led.isEmpty() && wishes.drained().contains(node)) {
+            throw new IllegalStateException("node " + node + " is drained and leads nothing. First: balsa cluster"
+                    + " drain " + node + " --undo");
+        }
+        return led.isPresent() ? led.get() : found(node);
+    }
+
+    private ClusterMap.Group found(String node) throws IOException, InterruptedException {
+        ClusterState state = Groups.newest(first);
+        ClusterMap map = groups.map(state);
+        List<String> founders = new ArrayList<>(Placement.founders(map, 1, state.groups().wishes().spread(),
+                Placement.zones(map, nodes.zones(map), _ -> true)).getFirst());
+        if (!founders.contains(node)) {
+            founders.set(0, node);
+        }
+        GroupPlan plan =
+                state.groups().found(map.groups().stream().map(ClusterMap.Group::id).toList(), List.of(founders));
+        if (!groups.set(plan)) {
+            throw new IllegalStateException("somebody else changes the cluster now: try again");
+        }
+        int id = plan.founding().lastKey();
+        for (int look = 0; look < FOUNDING_LOOKS; look++) {
+            ClusterMap.Group founded = groups.leaders().map().group(id);
+            GroupPlan now = Groups.newest(first).groups();
+            if (founded != null && now.isDone() && groups.leaders().leader(id) != null
+                    && groups.set(now.with(now.wishes().lead(id, node)))) {
+                return founded;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        throw new IllegalStateException("node " + node + " leads no group, and the one that is founded for it is not"
+                + " there yet: see whether all nodes are up (balsa status), and try again");
+    }
+
+    private Task task(Wish wish) throws IOException, InterruptedException {
+        ClusterMap.Group target = groupOf(wish.node());
+        ClusterMap map = groups.leaders().map();
         BitSet missing = without(wish.slots(), target.slotSet());
         if (missing.isEmpty()) {
             throw new IllegalStateException("this node is already the owner of the slot range");
@@ -124,8 +165,7 @@ final class Migrations {
 
     private void order(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
         if (source.id() != target && !slots.isEmpty()) {
-            Groups.get(groups.ask(source.id(),
-                    words("BALSA", "SLOTS", "ORDER", Slots.text(source.slotSet()), target, Slots.text(slots))));
+            groups.order(source, target, slots);
         }
     }
 
@@ -165,27 +205,19 @@ final class Migrations {
         return running.size();
     }
 
-    /** A group can only cancel all its orders: those of others are given again. */
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
         for (Map.Entry<ClusterMap.Group, SlotsShown> source : shown().entrySet()) {
-            Map<Integer, BitSet> left = new LinkedHashMap<>(source.getValue().orders());
-            unwanted.forEach(task ->
-                    left.computeIfPresent(task.group(), (_, slots) -> without(slots, task.wish().slots())));
-            if (!left.equals(source.getValue().orders())) {
-                Groups.get(groups.ask(source.getKey().id(), words("BALSA", "SLOTS", "CANCEL")));
-                for (Map.Entry<Integer, BitSet> order : left.entrySet()) {
-                    order(source.getKey(), order.getKey(), order.getValue());
+            for (Task task : unwanted) {
+                if (source.getValue().orders().containsKey(task.group())) {
+                    Groups.get(groups.ask(source.getKey().id(),
+                            words("BALSA", "SLOTS", "CANCEL", task.group(), Slots.text(task.wish().slots()))));
                 }
             }
         }
     }
 
     private Map<ClusterMap.Group, SlotsShown> shown() throws IOException, InterruptedException {
-        Map<ClusterMap.Group, SlotsShown> all = new LinkedHashMap<>();
-        for (ClusterMap.Group group : groups.leaders().map().groups()) {
-            all.put(group, SlotsShown.of(group, Groups.get(groups.ask(group.id(), words("BALSA", "SLOTS", "SHOW")))));
-        }
-        return all;
+        return groups.shown(groups.leaders().map());
     }
 
     private static BitSet without(BitSet slots, BitSet others) {

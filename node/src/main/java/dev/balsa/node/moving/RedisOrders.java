@@ -3,14 +3,11 @@ package dev.balsa.node.moving;
 import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.cluster.ClusterView;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +47,7 @@ public final class RedisOrders {
         boolean known = call.args().count() == 2
                 || call.args().count() == 3 && List.of("force", "takeover").contains(call.word(2));
         List<Integer> followed = new ClusterCommands(view).followed();
-        if (refuses(view, call)) {
+        if (call.lacksCluster(view)) {
             return;
         }
         if (!known) {
@@ -67,13 +64,6 @@ public final class RedisOrders {
         }
     }
 
-    static boolean refuses(ClusterView view, AdminCall call) {
-        if (!view.clusterEnabled()) {
-            call.reply().error("ERR This instance has cluster support disabled");
-        }
-        return !view.clusterEnabled();
-    }
-
     private void lead(List<Integer> followed) throws IOException, InterruptedException {
         answers().forEach((node, status) -> {
             if (!status.isEmpty() && !status.contains("\nwishes\r")) {
@@ -82,7 +72,7 @@ public final class RedisOrders {
             }
         });
         for (int i = 0; i < TRIES; i++) {
-            ClusterState now = Groups.get(first.newest(Keyspace::cluster));
+            ClusterState now = Groups.newest(first);
             Wishes wishes = now.groups().wishes();
             if (wishes.drained().contains(view.nodeId())) {
                 throw new IllegalStateException("this node is drained and leads nothing. Have it lead again first:"
@@ -126,7 +116,7 @@ public final class RedisOrders {
     // CLUSTER FORGET node-id: redis-cli says it to each node that stays.
     public void forget(AdminCall call) {
         String id = call.args().text(2);
-        if (refuses(view, call)) {
+        if (call.lacksCluster(view)) {
             return;
         }
         if (id.equals(view.nodeId())) {
@@ -146,8 +136,8 @@ public final class RedisOrders {
     private void forget(String id) throws IOException, InterruptedException {
         Map<ClusterMap.Node, String> answers = answers();
         for (int i = 0; i < TRIES; i++) {
-            ClusterState now = Groups.get(first.newest(Keyspace::cluster));
-            ClusterMap map = now.map().epoch() == 0 ? view.map() : ClusterMapCodec.decode(now.map().bytes());
+            ClusterState now = Groups.newest(first);
+            ClusterMap map = groups.map(now);
             ClusterMap.Node node = map.node(id);
             if (node == null) {
                 return;

@@ -4,20 +4,15 @@ import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.Wishes;
-import dev.balsa.node.observe.StatusReply;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
-import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,29 +25,25 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaSteward {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSteward.class);
     private static final int LOOKS_BETWEEN = 3;
-    private static final int ANSWER_MILLIS = 2_000;
 
     private final List<HostedGroup> hosted;
     private final Groups groups;
-    private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
+    private final NodeAnswers nodes;
     private final LongSupplier patienceSeconds;
     /** Since when members of the first group have not answered, by id. */
     private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
-    private final Map<String, String> zones = new ConcurrentHashMap<>();
     private volatile boolean busy;
     private volatile String told = "";
     private int looks;
 
     /**
      * @param hosted the groups that have a replica here; the first one keeps map and wishes
-     * @param ask sends a command to a cluster address
      * @param patienceSeconds after so long a dead node's replicas go to others; 0: never
      */
-    public ReplicaSteward(List<HostedGroup> hosted, Groups groups,
-            BiFunction<String, Args, CompletableFuture<byte[]>> ask, LongSupplier patienceSeconds) {
+    public ReplicaSteward(List<HostedGroup> hosted, Groups groups, NodeAnswers nodes, LongSupplier patienceSeconds) {
         this.hosted = hosted;
         this.groups = groups;
-        this.ask = ask;
+        this.nodes = nodes;
         this.patienceSeconds = patienceSeconds;
     }
 
@@ -99,9 +90,8 @@ public final class ReplicaSteward {
         if (wished.isAll() || off || !state.groups().isDone()) {
             return;
         }
-        ClusterMap map = state.map().epoch() == 0 ? groups.leaders().map()
-                : ClusterMapCodec.decode(state.map().bytes());
-        learnZones(map);
+        ClusterMap map = groups.map(state);
+        Map<String, String> zones = nodes.zones(map);
         Map<String, String> able = Placement.zones(map, zones, node -> !isLost(node));
         if (able.size() < wished.replicas()) {
             // Nobody else has room for what the dead ones had.
@@ -119,7 +109,7 @@ public final class ReplicaSteward {
     private boolean fits(ClusterMap map, List<ClusterMap.Group> placed) throws InterruptedException {
         Map<Integer, Long> bytes = new HashMap<>();
         Map<String, Long> room = new HashMap<>();
-        answers(map.nodes()).forEach((node, status) -> {
+        nodes.status(map.nodes()).forEach((node, status) -> {
             room.put(node, status.number("room-bytes"));
             status.list("groups").forEach(group ->
                     bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
@@ -138,29 +128,5 @@ public final class ReplicaSteward {
         Long since = silentSince.get(node);
         long patience = patienceSeconds.getAsLong();
         return since != null && patience > 0 && System.nanoTime() - since > TimeUnit.SECONDS.toNanos(patience);
-    }
-
-    /** A zone that was told once holds while its node is silent. */
-    private void learnZones(ClusterMap map) throws InterruptedException {
-        answers(map.nodes().stream().filter(node -> !zones.containsKey(node.id())).toList()).forEach((node, status) -> {
-            if (status.has("zone")) {
-                zones.put(node, status.text("zone"));
-            }
-        });
-    }
-
-    /** What those say of themselves who answer, by their ids. */
-    private Map<String, StatusReply> answers(List<ClusterMap.Node> nodes) throws InterruptedException {
-        Map<String, CompletableFuture<byte[]>> asked = new HashMap<>();
-        nodes.forEach(node -> asked.put(node.id(), ask.apply(node.clusterAddress(), Args.of("BALSA", "STATUS"))));
-        Map<String, StatusReply> answers = new HashMap<>();
-        for (Map.Entry<String, CompletableFuture<byte[]>> each : asked.entrySet()) {
-            try {
-                answers.put(each.getKey(), StatusReply.of(Groups.get(each.getValue(), ANSWER_MILLIS)));
-            } catch (IOException e) {
-                LOG.debug("{} does not say how it is", each.getKey(), e);
-            }
-        }
-        return answers;
     }
 }

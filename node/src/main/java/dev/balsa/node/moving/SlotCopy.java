@@ -1,51 +1,99 @@
 package dev.balsa.node.moving;
 
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.moving.ChangedKeys.Name;
+import dev.balsa.node.replication.SlotGroup;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys of some slots piece by piece, then those that have changed meanwhile. A piece is what stands behind
  * the head of BALSA SLOTIN PUT: database, key, deadline and value of each. Owned by the group's loop.
  */
 final class SlotCopy {
-    /** Read in one go: well under a millisecond. */
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final int PIECE_KEYS = 1_024;
+    /** What a key costs beside its bytes, counted as bytes: so a piece of small keys takes no longer than others. */
+    private static final int KEY_BYTES = 256;
+    /** What more changed keys take is guessed. */
+    private static final int WEIGHED_MAX = 1_024;
     private static final int PAGE = 16;
     private static final byte[] GONE = {};
 
-    private final Keyspace keyspace;
+    private final SlotGroup replica;
     private final BitSet slots;
+    private final int pieceBytes;
     private final ChangedKeys changed;
+    private final LargeKeys large;
     private int database;
     private int slot;
     private long at;
+    private long room;
+    private boolean fenced;
     private long sentKeys;
-    private long sentBytes;
 
-    SlotCopy(Keyspace keyspace, BitSet slots, ChangedKeys changed) {
-        this.keyspace = keyspace;
+    SlotCopy(SlotGroup replica, BitSet slots, MoveLimits limits) {
+        this.replica = replica;
         this.slots = slots;
-        this.changed = changed;
+        this.pieceBytes = limits.pieceBytes();
+        this.changed = new ChangedKeys(slots);
+        this.large = new LargeKeys(changed, limits);
         slot = slots.nextSetBit(0);
     }
 
-    /** The next piece of what there is; null: all was read once. */
-    @Nullable List<byte[]> next() {
-        List<byte[]> piece = new ArrayList<>();
+    /** Notes what changes from now on, or no longer; returns which. */
+    boolean follow(boolean on) {
+        replica.runner().follower(on ? large : null);
+        if (on) {
+            replica.onlookers().add(large);
+        } else {
+            replica.onlookers().remove(large);
+        }
+        return on;
+    }
+
+    /** Whether nobody knows any more what has changed. */
+    boolean isLost() {
+        return changed.isLost();
+    }
+
+    LargeKeys large() {
+        return large;
+    }
+
+    /** Whether all was read once. */
+    boolean hasReadAll() {
+        return slot < 0;
+    }
+
+    private Keyspace beginPiece() {
+        Keyspace keyspace = replica.keyspace();
         keyspace.time(keyspace.logMillis(), keyspace.logMillis());
-        long end = sentBytes + PIECE_BYTES;
-        while (slot >= 0 && sentBytes < end && piece.size() < PIECE_KEYS * 4) {
+        room = pieceBytes;
+        return keyspace;
+    }
+
+    /** The next piece of what there is. */
+    List<byte[]> next() {
+        List<byte[]> piece = new ArrayList<>();
+        Keyspace keyspace = beginPiece();
+        while (slot >= 0 && room > 0) {
             Database from = keyspace.database(database);
-            at = from.readSlot(slot, at, PAGE, ref -> add(piece, from, ref));
+            at = from.readSlot(slot, at, PAGE, ref -> {
+                Name name = new Name(database, key(from, ref));
+                if (room > -pieceBytes) {
+                    add(piece, name, from, ref);
+                } else {
+                    // The page goes on, and the piece is more than full.
+                    changed.add(name);
+                }
+            });
             if (at < 0) {
                 at = 0;
                 database++;
@@ -55,72 +103,62 @@ final class SlotCopy {
                 slot = slots.nextSetBit(slot + 1);
             }
         }
-        return piece.isEmpty() && slot < 0 ? null : piece;
+        return piece;
+    }
+
+    private static ByteBuffer key(Database from, int ref) {
+        byte[] key = new byte[from.keyLength(ref)];
+        MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.keyOffset(ref), key, 0, key.length);
+        return ByteBuffer.wrap(key);
     }
 
     /** The next piece of what has changed. */
     List<byte[]> changes() {
         List<byte[]> piece = new ArrayList<>();
-        keyspace.time(keyspace.logMillis(), keyspace.logMillis());
-        long end = sentBytes + PIECE_BYTES;
-        ChangedKeys.@Nullable Name name = changed.take();
-        while (name != null) {
-            byte[] key = name.key().array();
-            Database from = keyspace.database(name.database());
-            int ref = from.find(key, 0, key.length);
-            if (ref == Keyspace.MISSING) {
-                add(piece, name.database(), key, 0, GONE);
-            } else {
-                add(piece, from, ref);
-            }
-            name = sentBytes < end && piece.size() < PIECE_KEYS * 4 ? changed.take() : null;
+        Keyspace keyspace = beginPiece();
+        while (changed.size() > 0 && (room > 0 || fenced)) {
+            Name name = changed.first();
+            add(piece, name, keyspace.database(name.database()), name.find(keyspace));
         }
         return piece;
     }
 
-    /** What the values of changed keys take, about. */
+    /** All that has changed, large values as a whole: nothing changes any more. */
+    List<byte[]> last() {
+        fenced = true;
+        return changes();
+    }
+
+    /** What is left to be sent, about. */
     long changedBytes() {
-        long bytes = 0;
-        for (ChangedKeys.Name name : changed.all()) {
-            byte[] key = name.key().array();
-            Database from = keyspace.database(name.database());
-            int ref = from.find(key, 0, key.length);
-            bytes += ref == Keyspace.MISSING ? key.length : from.memoryBytes(ref);
+        if (large.areWaiting()) {
+            return Long.MAX_VALUE;
         }
-        return bytes;
-    }
-
-    private void add(List<byte[]> piece, Database from, int ref) {
-        byte[] key = new byte[from.keyLength(ref)];
-        MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.keyOffset(ref), key, 0, key.length);
-        long deadline = from.deadlineMillis(ref);
-        int number = number(from);
-        changed.sent(number, key);
-        add(piece, number, key, deadline, DumpPayload.dump(from, ref));
-    }
-
-    private int number(Database of) {
-        int number = 0;
-        while (keyspace.database(number) != of) {
-            number++;
+        Keyspace keyspace = beginPiece();
+        long bytes = large.behindBytes() + (long) changed.size() * KEY_BYTES;
+        int weighed = 0;
+        long values = 0;
+        for (var names = changed.all().iterator(); names.hasNext() && weighed < WEIGHED_MAX; weighed++) {
+            Name name = names.next();
+            int ref = name.find(keyspace);
+            values += ref == Keyspace.MISSING ? 0 : keyspace.database(name.database()).memoryBytes(ref);
         }
-        return number;
+        return bytes + values * changed.size() / Math.max(1, weighed);
     }
 
-    private void add(List<byte[]> piece, int of, byte[] key, long deadline, byte[] value) {
-        piece.add(Integer.toString(of).getBytes(StandardCharsets.US_ASCII));
-        piece.add(key);
-        piece.add(Long.toString(deadline).getBytes(StandardCharsets.US_ASCII));
-        piece.add(value);
+    private void add(List<byte[]> piece, Name name, Database from, int ref) {
+        changed.remove(name);
         sentKeys++;
-        sentBytes += key.length + value.length;
+        room -= KEY_BYTES;
+        boolean gone = ref == Keyspace.MISSING;
+        if (gone || fenced || !large.takes(name, from, ref)) {
+            byte[] value = gone ? GONE : DumpPayload.dumpWhole(from.entry(ref));
+            piece.addAll(words(name.database(), name.key(), gone ? 0 : from.deadlineMillis(ref), value));
+            room -= name.key().length + value.length;
+        }
     }
 
     long sentKeys() {
         return sentKeys;
-    }
-
-    long sentBytes() {
-        return sentBytes;
     }
 }

@@ -2,18 +2,19 @@ package dev.balsa.node.moving;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.shared.SharedMap;
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,8 @@ public final class SlotMoves {
 
     private final List<HostedGroup> hosted;
     private final Groups groups;
-    private final Map<Integer, Watch> watches = new HashMap<>();
+    private final LongSupplier bytesPerSecond;
+    private final Map<Integer, Watch> watches = new ConcurrentSkipListMap<>();
     private volatile boolean closed;
 
     /** A group as it was seen. Owned by one thread at a time. */
@@ -46,7 +48,7 @@ public final class SlotMoves {
         private long progress;
         private int looksWithoutProgress;
         private int calmLooks;
-        private String told = "";
+        private volatile String told = "";
 
         Watch(SlotSender sender) {
             this.sender = sender;
@@ -61,8 +63,12 @@ public final class SlotMoves {
         }
     }
 
-    /** @param hosted the groups that have a replica here; they come and go */
-    public SlotMoves(List<HostedGroup> hosted, Groups groups) {
+    /**
+     * @param hosted the groups that have a replica here; they come and go
+     * @param bytesPerSecond that a group sends at most
+     */
+    public SlotMoves(List<HostedGroup> hosted, Groups groups, LongSupplier bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
         this.hosted = hosted;
         this.groups = groups;
         hosted.forEach(this::watch);
@@ -71,7 +77,7 @@ public final class SlotMoves {
     private Watch watch(HostedGroup group) {
         return watches.computeIfAbsent(group.spec().id(), id -> {
             group.onSlots(now -> groups.owners().arrived(id, now));
-            return new Watch(new SlotSender(group, groups));
+            return new Watch(new SlotSender(new HostedSource(group, groups, bytesPerSecond)));
         });
     }
 
@@ -96,8 +102,10 @@ public final class SlotMoves {
                 watch.sender.run();
             } else if (!seen.arriving.isEmpty()) {
                 watch.calmLooks = 0;
+                watch.sender.rest();
                 awaitArrival(group, watch, seen);
             } else {
+                watch.sender.rest();
                 correctMap(group, watch, seen);
             }
             watch.failures = 0;
@@ -111,6 +119,20 @@ public final class SlotMoves {
         } finally {
             watch.busy = false;
         }
+    }
+
+    /** What the groups that are led here send, and what holds it up: a sentence each. Any thread may ask. */
+    public List<String> doing() {
+        List<String> lines = new ArrayList<>();
+        for (HostedGroup group : hosted) {
+            Watch watch = watches.get(group.spec().id());
+            String doing = watch == null || !group.raft().leadership().isLeader() ? "" : watch.sender.doing();
+            if (watch != null && !doing.isEmpty()) {
+                lines.add("group " + group.spec().id() + ": " + doing
+                        + (watch.told.isEmpty() ? "" : "; it was held up, and is tried again: " + watch.told));
+            }
+        }
+        return lines;
     }
 
     /** What is under way goes on from its place elsewhere. */
@@ -132,7 +154,7 @@ public final class SlotMoves {
         watch.progress = seen.progress;
         if (watch.looksWithoutProgress > LOOKS_WITHOUT_PROGRESS) {
             for (Map.Entry<Integer, Long> arrival : seen.arriving.entrySet()) {
-                Groups.outcome(groups.ask(group.spec().id(),
+                Groups.get(groups.ask(group.spec().id(),
                         words("BALSA", "SLOTS", "REFUSE", arrival.getKey(), arrival.getValue())));
             }
         }
@@ -151,8 +173,7 @@ public final class SlotMoves {
             return;
         }
         HostedGroup keeper = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
-        SharedMap shared = Groups.get(keeper.newestMap());
-        ClusterMap map = shared.epoch() == 0 ? groups.leaders().map() : ClusterMapCodec.decode(shared.bytes());
+        ClusterMap map = groups.map(Groups.get(keeper.newest(Keyspace::cluster)));
         ClusterMap corrected = map.withSlots(id, seen.held);
         if (!corrected.equals(map)) {
             // If somebody else changes it now, the next look does it.

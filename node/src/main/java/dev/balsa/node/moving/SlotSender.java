@@ -5,7 +5,7 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.SlotStates.Departure;
 import dev.balsa.node.engine.shared.SlotStates.Outcome;
-import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.raft.Leadership;
 import java.io.IOException;
 import java.util.BitSet;
@@ -19,60 +19,81 @@ import org.jspecify.annotations.Nullable;
  * the next leader would need: whoever that is finds in the group's state whether slots wait for an outcome, and asks
  * the target for it. Used by one thread at a time.
  */
-final class SlotSender {
-    static final String MAY_NOT_MOVE = "slots move only while appendfsync is 'always' and feed-max-bytes 0";
-    private static final long STEP_BYTES = 64L << 20;
+public final class SlotSender {
     private static final int ATTEMPTS_BITS = 20;
-    private static final int PAUSE_MILLIS = 10;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int ANSWER_MILLIS = 1_000;
 
-    private final HostedGroup group;
-    private final Groups groups;
-    private final int id;
+    private final SlotSource source;
     private long attempts;
+    /** Fewer after a step whose keys changed faster than they could be sent. */
+    private int slotsMax = Slots.COUNT;
+    private volatile String doing = "";
+    private long pauseMaxMillis;
 
-    SlotSender(HostedGroup group, Groups groups) {
-        this.group = group;
-        this.groups = groups;
-        this.id = group.spec().id();
+    public SlotSender(SlotSource source) {
+        this.source = source;
     }
 
-    /** What goes next. */
-    record Next(int target, BitSet slots) {}
+    /**
+     * What goes next.
+     *
+     * @param left how many are ordered to that group, these included
+     */
+    record Next(int target, BitSet slots, int left) {}
+
+    /** What is under way, in a sentence; empty: nothing. Any thread may ask. */
+    String doing() {
+        return doing;
+    }
 
     /** Takes steps as long as there are any, and as they succeed. */
-    void run() throws IOException, InterruptedException {
+    public void run() throws IOException, InterruptedException {
         boolean more = true;
         while (more) {
-            Leadership lead = group.raft().leadership();
+            Leadership lead = source.leadership();
             more = lead.isLeader() && step(lead.term());
         }
+        rest();
+    }
+
+    /** Nothing is ordered any more. */
+    void rest() {
+        doing = "";
+        pauseMaxMillis = 0;
+        slotsMax = Slots.COUNT;
     }
 
     private boolean step(long term) throws IOException, InterruptedException {
         // Behind everything that earlier leaders have written.
-        Optional<Departure> waiting = Groups.get(group.newest(now -> Optional.ofNullable(now.slots().departure())));
+        Optional<Departure> waiting = source.await(source.newest(now -> Optional.ofNullable(now.slots().departure())));
         if (waiting.isPresent()) {
             end(waiting.get(), null);
             return true;
         }
-        Optional<Next> next = Groups.get(group.between(now -> Optional.ofNullable(next(now))));
-        if (next.isEmpty()) {
+        Next next = source.await(source.between(now -> Optional.ofNullable(next(now)))).orElse(null);
+        if (next == null) {
             return false;
         }
-        if (!groups.mayMove().getAsBoolean()) {
-            throw new IOException(MAY_NOT_MOVE);
+        doing = next.left + " slots are on their way to group " + next.target
+                + (pauseMaxMillis == 0 ? "" : "; the longest pause so far was " + pauseMaxMillis + " ms");
+        if (!source.mayMove()) {
+            throw new IOException(Groups.MAY_NOT_MOVE);
         }
         // Numbers of a term are this leader's alone, and grow.
-        SlotStep step = new SlotStep(group, groups, next.get(), term << ATTEMPTS_BITS | ++attempts);
+        SlotStep step = new SlotStep(source, next, term << ATTEMPTS_BITS | ++attempts);
         Departure fenced = step.take();
+        if (fenced == null) {
+            slotsMax = next.slots.cardinality() / 2;
+            return true;
+        }
         end(fenced, step.handOver());
-        step.tell();
+        pauseMaxMillis = Math.max(pauseMaxMillis, step.tell());
         return true;
     }
 
     /** As many slots of an order as make a step, one at least. */
-    private static @Nullable Next next(Keyspace keyspace) {
+    private @Nullable Next next(Keyspace keyspace) {
         Map.Entry<Integer, BitSet> order = keyspace.slots().orders().firstEntry();
         if (order == null) {
             return null;
@@ -83,15 +104,16 @@ final class SlotSender {
         }
         long each = Math.max(1, keyspace.usedBytes() / keys);
         BitSet slots = new BitSet();
-        long bytes = 0;
+        long room = source.limits().stepBytes();
         BitSet all = order.getValue();
-        for (int slot = all.nextSetBit(0); slot >= 0 && bytes < STEP_BYTES; slot = all.nextSetBit(slot + 1)) {
+        for (int slot = all.nextSetBit(0), count = 0; slot >= 0 && room > 0 && count < slotsMax; count++) {
             slots.set(slot);
             for (int i = 0; i < keyspace.databases(); i++) {
-                bytes += each * keyspace.database(i).sizeOfSlot(slot);
+                room -= each * keyspace.database(i).sizeOfSlot(slot);
             }
+            slot = all.nextSetBit(slot + 1);
         }
-        return new Next(order.getKey(), slots);
+        return new Next(order.getKey(), slots, all.cardinality());
     }
 
     /**
@@ -104,19 +126,19 @@ final class SlotSender {
         Outcome outcome = heard;
         while (outcome == null) {
             try {
-                outcome = Groups.outcome(groups.ask(
-                        fenced.target(), words("BALSA", "SLOTS", "REFUSE", id, fenced.attempt())), ANSWER_MILLIS);
+                outcome = Groups.outcome(source.await(source.ask(fenced.target(),
+                        words("BALSA", "SLOTS", "REFUSE", source.id(), fenced.attempt())), ANSWER_MILLIS));
             } catch (IOException e) {
-                if (!group.raft().leadership().isLeader()) {
+                if (!source.leadership().isLeader()) {
                     throw e;
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                source.rest(PAUSE_NANOS);
             }
         }
         if (outcome == Outcome.OWNED) {
-            groups.owners().moved(fenced.slots(), fenced.target(), fenced.turn());
+            source.moved(fenced);
         }
         String word = outcome == Outcome.OWNED ? "GIVEN" : "KEPT";
-        Groups.get(groups.ask(id, words("BALSA", "SLOTS", word, fenced.attempt())));
+        source.await(source.ask(source.id(), words("BALSA", "SLOTS", word, fenced.attempt())));
     }
 }

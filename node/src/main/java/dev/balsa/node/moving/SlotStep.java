@@ -2,10 +2,10 @@ package dev.balsa.node.moving;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.SlotStates.Departure;
 import dev.balsa.node.engine.shared.SlotStates.Outcome;
 import dev.balsa.node.moving.SlotSender.Next;
-import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,144 +31,174 @@ import org.slf4j.LoggerFactory;
 /** One attempt to bring some slots to another group. Used by one thread, once. */
 final class SlotStep {
     private static final Logger LOG = LoggerFactory.getLogger(SlotStep.class);
-    private static final long BYTES_PER_SECOND = 50L << 20;
     /** Clients wait: who has not answered by then is asked whether it ever will. */
     private static final int OWN_MILLIS = 1_000;
     /** So much may be left to be sent while clients wait. */
-    private static final int LAST_KEYS_MAX = 512;
-    private static final long LAST_BYTES_MAX = 1 << 20;
-    /** After so many rounds more may be left, for else it would never end. */
-    private static final int ROUNDS = 200;
-    private static final long LAST_BYTES_AT_ALL = 64L << 20;
+    private static final long LAST_BYTES = 256 << 10;
+    /** After so many rounds in which it has not become less, more may be left, for else it would never end. */
+    private static final int ROUNDS_IN_VAIN = 32;
+    private static final long LAST_BYTES_IN_VAIN = 2 << 20;
+    private static final long LAST_BYTES_OF_ONE_SLOT = 64L << 20;
+    private static final long VIEW_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final HostedGroup group;
-    private final Groups groups;
+    private final SlotSource source;
     private final Next next;
     private final long attempt;
     private final int id;
-    private final ChangedKeys changed;
-    private @Nullable SlotCopy copy;
-    private int pieces;
+    private final SlotCopy copy;
+    private final PieceQueue pieces;
     private long fencedNanos;
     private Outcome outcome = Outcome.OPEN;
 
-    SlotStep(HostedGroup group, Groups groups, Next next, long attempt) {
-        this.group = group;
-        this.groups = groups;
+    SlotStep(SlotSource source, Next next, long attempt) {
+        this.source = source;
         this.next = next;
         this.attempt = attempt;
-        this.id = group.spec().id();
-        this.changed = new ChangedKeys(next.slots());
+        this.id = source.id();
+        this.copy = new SlotCopy(source.replica(), next.slots(), source.limits());
+        this.pieces = new PieceQueue(source, next.target(), attempt);
     }
 
     /** What the target gets while clients wait. */
-    private record Last(long marks, long millis, List<byte[]> keys) {}
+    private record Last(long marks, long millis, List<byte[]> commands, List<byte[]> keys) {}
 
     /**
      * Copies the slots, and has their clients wait.
      *
-     * @throws IOException if it ended before: then nothing has happened to them
+     * @return null: they change faster than they can be sent, and fewer of them would do better
+     * @throws IOException if it ended before. Then, and with null, nothing has happened to them
      */
-    Departure take() throws IOException, InterruptedException {
-        boolean fenced = false;
+    @Nullable Departure take() throws IOException, InterruptedException {
+        Departure fenced = null;
         try {
             begin();
             copy();
-            Departure departure = fence();
-            fenced = true;
-            return departure;
+            fenced = catchUp() ? fence() : null;
+            return fenced;
         } finally {
-            if (!fenced) {
+            if (fenced == null) {
                 forget();
-                var _ = groups.ask(next.target(), words("BALSA", "SLOTS", "REFUSE", id, attempt));
+                var _ = source.ask(next.target(), words("BALSA", "SLOTS", "REFUSE", id, attempt));
             }
         }
     }
 
+    private <T> T between(Function<Keyspace, T> look) throws IOException, InterruptedException {
+        return source.await(source.between(look));
+    }
+
+    private RespReply ask(int group, List<byte[]> words) throws IOException, InterruptedException {
+        return source.await(source.ask(group, words));
+    }
+
     private void begin() throws IOException, InterruptedException {
-        ClusterMap.Group row = groups.leaders().map().group(next.target());
+        ClusterMap.Group row = source.map().group(next.target());
         if (row == null || next.target() == id) {
             throw new IOException("there is no other group " + next.target());
         }
-        int turn = Groups.get(group.between(now -> now.slots().nextTurn(next.slots())));
-        long held = Groups.number(groups.ask(next.target(), words("BALSA", "SLOTIN", "TAKE", Slots.text(row.slotSet()),
+        int turn = between(now -> now.slots().nextTurn(next.slots()));
+        long held = Groups.number(ask(next.target(), words("BALSA", "SLOTIN", "TAKE", Slots.text(row.slotSet()),
                 id, attempt, turn, Slots.text(next.slots()))));
         if (held < 0) {
             throw new IOException("group " + next.target() + " does not take slots now");
         }
-        copy = Groups.get(group.between(now -> {
-            group.follower(changed);
-            return new SlotCopy(now, next.slots(), changed);
-        }));
+        boolean _ = between(_ -> copy.follow(true));
         shareScripts(held == 0);
     }
 
     /** A group without slots has missed which functions there are. Of scripts any may be lacking. */
     private void shareScripts(boolean functions) throws IOException, InterruptedException {
-        if (functions && Groups.get(groups.ask(id, words("FUNCTION", "DUMP"))) instanceof RespReply.Bulk(byte[] dump)) {
-            Groups.get(groups.ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH")));
+        if (functions && ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)) {
+            ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
         }
-        for (byte[] text : Groups.get(group.between(now -> now.scripts().texts()))) {
-            Groups.get(groups.ask(next.target(), words("BALSA", "KEEP", text)));
+        for (byte[] text : between(now -> now.scripts().texts())) {
+            ask(next.target(), words("BALSA", "KEEP", text));
         }
-    }
-
-    private SlotCopy reading() {
-        SlotCopy begun = copy;
-        if (begun == null) {
-            throw new IllegalStateException("the step has not begun");
-        }
-        return begun;
     }
 
     private void copy() throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        SlotCopy from = reading();
-        Optional<List<byte[]>> piece = Groups.get(group.between(_ -> Optional.ofNullable(from.next())));
-        while (piece.isPresent()) {
-            put(piece.get(), began);
-            piece = Groups.get(group.between(_ -> Optional.ofNullable(from.next())));
-        }
-        for (int round = 0; !isNearlyDone(round); round++) {
-            put(Groups.get(group.between(_ -> from.changes())), began);
+        while (!read(SlotCopy::hasReadAll)) {
+            pieces.keys(read(SlotCopy::next));
         }
     }
 
-    private void put(List<byte[]> keys, long began) throws IOException, InterruptedException {
-        if (keys.isEmpty()) {
-            return;
+    /** Whether so little is left that clients can wait for it. */
+    private boolean catchUp() throws IOException, InterruptedException {
+        long least = Long.MAX_VALUE;
+        for (int inVain = 0; inVain < ROUNDS_IN_VAIN; inVain++) {
+            copyLarge();
+            pieces.commands(read(slots -> slots.large().behind()));
+            pieces.keys(read(SlotCopy::changes));
+            if (isLeft(LAST_BYTES)) {
+                return true;
+            }
+            long left = read(SlotCopy::changedBytes);
+            inVain = left < least ? 0 : inVain;
+            least = Math.min(least, left);
         }
-        List<byte[]> words = words("BALSA", "SLOTIN", "PUT", id, attempt, pieces + 1);
-        words.addAll(keys);
-        if (Groups.number(groups.ask(next.target(), words)) != 1) {
-            throw new IOException("group " + next.target() + " has given the attempt up");
+        boolean one = next.slots().cardinality() == 1;
+        if (isLeft(one ? LAST_BYTES_OF_ONE_SLOT : LAST_BYTES_IN_VAIN)) {
+            return true;
         }
-        pieces++;
-        long due = (long) ((double) reading().sentBytes() / BYTES_PER_SECOND * TimeUnit.SECONDS.toNanos(1));
-        LockSupport.parkNanos(Math.max(0, due - (System.nanoTime() - began)));
+        if (one) {
+            throw new IOException("slot " + Slots.text(next.slots()) + " changes faster than it can be sent: a higher"
+                    + " move-bytes-per-second-max may help");
+        }
+        return false;
     }
 
-    private boolean isNearlyDone(int round) throws IOException, InterruptedException {
-        if (!group.raft().leadership().isLeader()) {
+    /** Whether no more than that is left when the target has what was sent. */
+    private boolean isLeft(long bytes) throws IOException, InterruptedException {
+        if (read(SlotCopy::changedBytes) > bytes) {
+            return false;
+        }
+        pieces.drain();
+        return read(SlotCopy::changedBytes) <= bytes;
+    }
+
+    /** Reads on the group's loop, unless the attempt is of no use any more. */
+    private <T> T read(Function<SlotCopy, T> what) throws IOException, InterruptedException {
+        if (!source.leadership().isLeader()) {
             throw new IOException("another node leads");
         }
-        return Groups.get(group.between(now -> {
+        return between(now -> {
             BitSet order = now.slots().orders().get(next.target());
-            if (changed.isLost() || order == null || !order.intersects(next.slots())) {
-                throw new IllegalStateException(changed.isLost() ? "everything has changed" : "it was cancelled");
+            if (copy.isLost() || order == null || !order.intersects(next.slots())) {
+                throw new IllegalStateException(copy.isLost() ? "too much has changed meanwhile" : "it was cancelled");
             }
-            long bytes = reading().changedBytes();
-            return changed.size() <= LAST_KEYS_MAX && bytes <= LAST_BYTES_MAX
-                    || round > ROUNDS && bytes <= LAST_BYTES_AT_ALL;
-        }));
+            return what.apply(copy);
+        });
+    }
+
+    /** Values that are too large for a piece go as they are at one moment; what changes them follows. */
+    private void copyLarge() throws IOException, InterruptedException {
+        while (read(slots -> slots.large().areWaiting())) {
+            // A target that cannot take them says so before they are read.
+            pieces.probe();
+            List<FrozenValue> values = new ArrayList<>();
+            CompletableFuture<Runnable> view = source.freeze(now -> values.addAll(copy.large().freeze(now)));
+            try {
+                if (source.await(view.handle((_, failure) -> failure == null))) {
+                    for (FrozenValue value : values) {
+                        value.send(source.limits().pieceBytes(), commands -> {
+                            boolean _ = read(_ -> true);
+                            pieces.commands(commands);
+                        });
+                    }
+                } else {
+                    source.rest(VIEW_AGAIN_NANOS);
+                }
+            } finally {
+                var _ = view.thenAccept(Runnable::run);
+            }
+        }
     }
 
     private Departure fence() throws IOException, InterruptedException {
-        fencedNanos = System.nanoTime();
-        long done = Groups.number(groups.ask(
-                id, words("BALSA", "SLOTS", "FENCE", attempt, next.target(), Slots.text(next.slots()))));
-        Optional<Departure> departure =
-                Groups.get(group.between(now -> Optional.ofNullable(now.slots().departure())));
+        fencedNanos = source.nanos();
+        long done = Groups.number(
+                ask(id, words("BALSA", "SLOTS", "FENCE", attempt, next.target(), Slots.text(next.slots()))));
+        Optional<Departure> departure = between(now -> Optional.ofNullable(now.slots().departure()));
         if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {
             throw new IOException("the group does not hold these slots any more");
         }
@@ -177,21 +208,16 @@ final class SlotStep {
     /** Sends the last changes: the target has the slots, or (null) nobody knows. */
     @Nullable Outcome handOver() throws InterruptedException {
         try {
-            Last last = Groups.get(group.between(now -> {
-                // This replica has applied the fence, and every change before it.
-                List<byte[]> keys = new ArrayList<>();
-                while (changed.size() > 0) {
-                    keys.addAll(reading().changes());
-                }
-                return new Last(now.marks().nextId(), now.logMillis(), keys);
-            }));
-            boolean lost = Groups.get(group.between(_ -> changed.isLost()));
-            if (lost) {
+            // This replica has applied the fence, and every change before it.
+            Last last = between(now -> copy.isLost() ? Optional.<Last>empty() : Optional.of(
+                    new Last(now.marks().nextId(), now.logMillis(), copy.large().last(now), copy.last()))).orElse(null);
+            if (last == null) {
                 return null;
             }
-            List<byte[]> own = words("BALSA", "SLOTS", "OWN", id, attempt, pieces + 1, last.marks(), last.millis());
-            own.addAll(last.keys());
-            outcome = Groups.outcome(groups.ask(next.target(), own), OWN_MILLIS);
+            List<byte[]> own = words("BALSA", "SLOTS", "OWN", id, attempt, pieces.last(last.commands), last.marks,
+                    last.millis);
+            own.addAll(last.keys);
+            outcome = Groups.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
             return outcome;
         } catch (IOException e) {
             LOG.warn("group {}: group {} does not say whether it has slots {} now, and is asked again: {}", id,
@@ -203,17 +229,15 @@ final class SlotStep {
     }
 
     private void forget() {
-        var _ = group.between(_ -> {
-            group.follower(null);
-            return true;
-        });
+        var _ = source.between(_ -> copy.follow(false));
     }
 
-    /** Says in the log how it went. */
-    void tell() {
+    /** Says in the log how it went; returns for how many milliseconds clients have waited. */
+    long tell() {
+        long millis = Math.ceilDiv(source.nanos() - fencedNanos, 1_000_000);
         LOG.info("group {}: slots {} {} group {}: {} keys, {} bytes; their clients waited for {} ms", id,
                 Slots.text(next.slots()), outcome == Outcome.OWNED ? "are in" : "were sent to", next.target(),
-                reading().sentKeys(), reading().sentBytes(),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fencedNanos));
+                copy.sentKeys(), pieces.sentBytes(), millis);
+        return millis;
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.node.cluster.ClusterView;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
@@ -107,6 +108,14 @@ public final class AdminCall {
         if (!later) {
             answer(reply);
         }
+    }
+
+    /** Whether the server has no cluster port: then Redis' error was written. */
+    public boolean lacksCluster(ClusterView view) {
+        if (!view.clusterEnabled()) {
+            reply.error("ERR This instance has cluster support disabled");
+        }
+        return !view.clusterEnabled();
     }
 
     /** The reply to options nobody knows. */

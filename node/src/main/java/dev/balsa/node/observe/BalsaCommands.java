@@ -1,5 +1,7 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.node.cluster.LeadNews;
+import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
@@ -22,6 +24,9 @@ record BalsaCommands(NodeState node, Settings settings) {
         return List.of(
                 new AdminRow("balsa|map", this::map),
                 new AdminRow("balsa|status", this::status),
+                new AdminRow("balsa|leads",
+                        call -> LeadNews.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
+                new AdminRow("balsa|level", this::level),
                 new AdminRow("balsa|digest", this::digest),
                 new AdminRow("balsa|users", this::users),
                 new AdminRow("balsa|help", BalsaCommands::help));
@@ -54,13 +59,29 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
+    // BALSA LEVEL n
+    private void level(AdminCall call) {
+        Long level = call.number(2, "value is not an integer or out of range");
+        if (level != null) {
+            call.answerFrom(reply -> {
+                node.level().raise(level);
+                reply.ok();
+            });
+        }
+    }
+
     // BALSA STATUS: a map of this node, with the list of its groups.
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(15);
+        reply.map(20);
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
+        number(reply, "level", node.level().number());
+        number(reply, "behind", node.isBehind() ? 1 : 0);
+        number(reply, "first-groups", node.firstSlots().groups());
+        text(reply, "moving", String.join("\n", node.moves()));
+        text(reply, "balance", node.balance());
         number(reply, "map-epoch", node.map().epoch());
         number(reply, "groups-wished", node.groupsWished());
         text(reply, "wishes", node.wishes().text());
@@ -101,7 +122,7 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     private void group(RespWriter reply, GroupState group) {
         GroupStatus raft = group.raft();
-        reply.map(4 + GROUP.size());
+        reply.map(7 + GROUP.size());
         number(reply, "id", group.id());
         for (Figure<GroupState> figure : GROUP) {
             reply.bulk(figure.name().status());
@@ -111,6 +132,10 @@ record BalsaCommands(NodeState node, Settings settings) {
                 reply.bulk(String.valueOf(figure.value(group)));
             }
         }
+        GroupLoad.Counters load = node.load(group.id());
+        number(reply, "work-nanos", load.workNanos());
+        number(reply, "loop", load.loop());
+        number(reply, "loop-nanos", load.loopNanos());
         String problem = raft.problem();
         text(reply, "problem", problem == null ? "" : problem);
         text(reply, "members", String.join(",", node.members(group.id())));
@@ -190,6 +215,9 @@ record BalsaCommands(NodeState node, Settings settings) {
                 "    minutes.",
                 "KEYS [<count>]",
                 "    Return how much memory keys take by how their names begin (default: 20).",
+                "LEVEL <level>",
+                "    Let this node write what the version before cannot read; see balsa cluster",
+                "    level, which does it for all.",
                 "MAP",
                 "    Return nodes, groups and slots as a protobuf message (control.proto).",
                 "SLOW [<count>]",

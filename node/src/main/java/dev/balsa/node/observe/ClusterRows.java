@@ -35,10 +35,8 @@ final class ClusterRows {
 
     private static AdminRow row(ClusterCommands cluster, String name, BiConsumer<AdminCall, RespWriter> body) {
         return new AdminRow("cluster|" + name, call -> {
-            if (cluster.view().clusterEnabled()) {
+            if (!call.lacksCluster(cluster.view())) {
                 body.accept(call, call.reply());
-            } else {
-                call.reply().error("ERR This instance has cluster support disabled");
             }
         });
     }

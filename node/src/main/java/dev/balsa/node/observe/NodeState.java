@@ -3,9 +3,12 @@ package dev.balsa.node.observe;
 import dev.balsa.node.backup.Keeper;
 import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.cluster.ClusterView;
+import dev.balsa.node.cluster.FirstSlots;
+import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
@@ -43,6 +46,24 @@ public interface NodeState extends ClusterView {
 
     /** What operators wish of nodes and groups. */
     Wishes wishes();
+
+    /** What this node may write. */
+    NodeLevel level();
+
+    /** Which slots the groups began with. */
+    FirstSlots firstSlots();
+
+    /** What the groups led here do about their slots, a sentence for each that does something. */
+    List<String> moves();
+
+    /** What the balance by load does next, or why nothing; empty unless the first group is led here. */
+    String balance();
+
+    /** Whether a replica here has long had entries that it has not applied. */
+    boolean isBehind();
+
+    /** What clients have had the replica of a group do. */
+    GroupLoad.Counters load(int group);
 
     /** How it goes with the backups that this node keeps. */
     Keeper.Figures backups();

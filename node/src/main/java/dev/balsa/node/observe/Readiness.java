@@ -26,6 +26,8 @@ public final class Readiness {
 
     private final NodeState node;
     private final Members members;
+    /** Later on a long script holds entries up, too, and does so at all members. */
+    private volatile boolean replayed;
 
     /** Questions to other members. Thread-safe. */
     @FunctionalInterface
@@ -53,7 +55,14 @@ public final class Readiness {
                 return "group " + group.id() + " has no leader" + unknownMembers();
             }
         }
-        return behind(groups);
+        if (!replayed && node.isBehind()) {
+            return "the log is still being applied";
+        }
+        String behind = behind(groups);
+        if (behind == null) {
+            replayed = true;
+        }
+        return behind;
     }
 
     private @Nullable String behind(List<GroupState> groups) {

@@ -36,6 +36,9 @@ final class ApplyQueue implements Executor {
     /** After so long the sockets get their turn; an entry is never divided. */
     private static final long SLICE_NANOS = 2_000_000;
 
+    /** Longer than anything waits at a replica that keeps up. */
+    private static final long BEHIND_NANOS = 250_000_000;
+
     private final EventLoop loop;
     private final Semaphore room;
     private final int units;
@@ -53,7 +56,7 @@ final class ApplyQueue implements Executor {
     private boolean ran;
 
     /** @param units of room that it gives back when it has run */
-    private record Work(Runnable task, int units) {}
+    private record Work(Runnable task, int units, long sinceNanos) {}
 
     ApplyQueue(EventLoop loop, long maxBytes) {
         this.loop = loop;
@@ -68,6 +71,12 @@ final class ApplyQueue implements Executor {
         var _ = announce(true);
     }
 
+    /** Whether something has waited for long, as in a replay. */
+    boolean isBehind() {
+        Work oldest = works.peek();
+        return oldest != null && System.nanoTime() - oldest.sinceNanos > BEHIND_NANOS;
+    }
+
     /** Whether {@link #put} takes so many pieces of work with so many bytes in all without waiting. */
     boolean hasRoom(int works, long bytes) {
         return room.availablePermits() >= works + bytes / UNIT_BYTES;
@@ -80,7 +89,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(work, 0));
+        works.add(new Work(work, 0, System.nanoTime()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the loop has ended");
         }
@@ -111,7 +120,7 @@ final class ApplyQueue implements Executor {
             var _ = announce(true);
             room.acquireUninterruptibly(wanted);
         }
-        works.add(new Work(work, wanted));
+        works.add(new Work(work, wanted, System.nanoTime()));
     }
 
     /**

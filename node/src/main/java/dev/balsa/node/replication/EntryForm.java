@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.log.EntryHeader;
@@ -9,15 +10,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a leader's entries may say that commands have the effects of Redis 7.2 throughout. Members of an older
- * version stop when they meet such an entry, so it is used once all have said that they can read it, and from then on
- * for good: who does not answer has read some before. Owned by the group's loop.
+ * Which kinds of entries a leader may write. Members of an older version stop when they meet a new one, or pass over
+ * it, so it is used once all have said that they can read it, and from then on for good: who does not answer has read
+ * some before. A member whose level is held back says that it cannot. Owned by the group's loop.
  */
 final class EntryForm {
-    private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The entries of the first version. */
+    private static final int FIRST = 1;
 
     private final EntryRunner runner;
     private final Executor executor;
+    private final GroupEnvironment environment;
     private boolean understood;
     private int lowest;
     private boolean asking;
@@ -26,14 +30,25 @@ final class EntryForm {
     private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
 
     /** @param executor runs tasks on the group's loop */
-    EntryForm(EntryRunner runner, Executor executor) {
+    EntryForm(EntryRunner runner, Executor executor, GroupEnvironment environment) {
         this.runner = runner;
         this.executor = executor;
+        this.environment = environment;
     }
 
-    /** For the next entry; asks the members if that is not known yet. */
+    /** Which entries this replica says that it can read. Any thread may ask. */
+    int own() {
+        return environment.heldBack().isEmpty() ? EntryHeader.READS : FIRST;
+    }
+
+    /** Whether it may write every kind of entry because nobody else has to read them. */
+    boolean asksNobody(RaftGroup log) {
+        return log.leadsAlone() && own() != FIRST;
+    }
+
+    /** Whether the next entry may have the effects of Redis 7.2 throughout; asks the members if it is not known. */
     boolean isAs72(RaftGroup log) {
-        if (understood || log.leadsAlone() || runner.keyspace().scripts().seenAs72()) {
+        if (understood || asksNobody(log) || runner.keyspace().scripts().seenAs72()) {
             return true;
         }
         ask(log);
@@ -54,44 +69,50 @@ final class EntryForm {
     }
 
     /**
-     * Why a command must not come into the log, empty if it may: a member that does not know how to follow another
-     * server would pass over it, and have other data.
+     * Why a command must not come into the log, empty if it may: a member that does not know it would pass over it, and
+     * have other data.
      */
     String refusal(CommandSpec spec, @Nullable RaftGroup log) {
-        if (log == null || lowest >= EntryHeader.READS_LOANS || !spec.has(CommandFlag.NOSCRIPT) || log.leadsAlone()) {
+        if (log == null || lowest >= EntryHeader.READS || !spec.has(CommandFlag.NOSCRIPT) || asksNobody(log)) {
             return "";
         }
-        if (spec.name().equals("balsa|lend") || spec.name().startsWith("balsa|settle")) {
-            return refusalOfLoan(log);
-        }
-        boolean slots = spec.name().startsWith("balsa|slot") && runner.keyspace().slots().version() == 0;
-        boolean follows = spec.name().equals("balsa|follow") && lowest < EntryHeader.READS_FOLLOW;
-        boolean numbers = spec.name().equals("balsa|sender") && lowest < EntryHeader.READS_SENDERS
-                && !runner.keyspace().senders().seen() && !runner.keyspace().loans().seen()
-                && log.leadership().isLeader();
-        if (numbers) {
-            // Who hears that it must do without asks no more, so nobody is told before it is known.
-            boolean known = asked;
-            ask(log);
-            return known ? "ERR a member does not answer, or is of a version that cannot resume writes"
-                    : "TRYAGAIN the members are asked whether they can resume writes";
-        }
-        if (!slots && !follows || slots && lowest >= EntryHeader.READS_SLOTS) {
+        Keyspace state = runner.keyspace();
+        boolean leads = log.leadership().isLeader();
+        return switch (spec.name()) {
+            case "balsa|lend", "balsa|settle", "balsa|settled", "balsa|settlefree" ->
+                state.loans().seen() || !leads ? "" : doWithout(log, EntryHeader.READS_LOANS, "NOLOAN", "lend keys");
+            case "balsa|sender" -> state.senders().seen() || state.loans().seen() || !leads ? ""
+                    : doWithout(log, EntryHeader.READS_SENDERS, "ERR", "resume writes");
+            case "balsa|slots", "balsa|slotin" -> state.slots().version() != 0 ? ""
+                    : tryAgain(log, EntryHeader.READS_SLOTS, "move slots");
+            case "balsa|slotrun" -> tryAgain(log, EntryHeader.READS_LARGE_MOVES, "move large values");
+            case "balsa|follow" -> tryAgain(log, EntryHeader.READS_FOLLOW, "follow a server");
+            // Of other members whoever changes these asks that.
+            case "balsa|setmap", "balsa|setgroups" -> own() == FIRST ? "ERR " + environment.heldBack() : "";
+            default -> "";
+        };
+    }
+
+    private String tryAgain(RaftGroup log, int needed, String what) {
+        if (lowest >= needed) {
             return "";
         }
         ask(log);
-        return "TRYAGAIN a member does not answer, or is of a version that cannot "
-                + (slots ? "move slots" : "follow a server");
+        return own() == FIRST ? "ERR " + environment.heldBack() : "TRYAGAIN " + cannot(what);
     }
 
-    private String refusalOfLoan(RaftGroup log) {
-        if (runner.keyspace().loans().seen() || !log.leadership().isLeader()) {
+    /** Who is told that it must do without asks no more, so nobody is told before it is known. */
+    private String doWithout(RaftGroup log, int needed, String code, String what) {
+        if (lowest >= needed) {
             return "";
         }
         boolean known = asked;
         ask(log);
-        return known ? "NOLOAN a member does not answer, or is of a version that cannot lend keys"
-                : "TRYAGAIN the members are asked whether they can lend keys";
+        return known ? code + " " + cannot(what) : "TRYAGAIN the members are asked whether they can " + what;
+    }
+
+    private static String cannot(String what) {
+        return "a member does not answer, or is of a version or a level that cannot " + what;
     }
 
     /** This replica leads no longer. */

@@ -137,7 +137,7 @@ public final class EntryRunner {
     }
 
     /** Who hears which keys entries change; null: nobody. Hears that all have when the state is replaced. */
-    void follower(KeyChanges.@Nullable Follower by) {
+    public void follower(KeyChanges.@Nullable Follower by) {
         follower = by;
     }
 

@@ -19,6 +19,11 @@ public interface GroupEnvironment extends ScriptSettings {
     /** Which keys go when memory is full. */
     EvictionSettings eviction();
 
+    /** Why no entry may be written that the first version cannot read; empty: any may. */
+    default String heldBack() {
+        return "";
+    }
+
     /** Who hears what happens to keys. */
     default KeyEventSink keyEvents() {
         return KeyEventSink.NONE;

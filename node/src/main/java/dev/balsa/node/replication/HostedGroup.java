@@ -3,7 +3,6 @@ package dev.balsa.node.replication;
 import dev.balsa.node.census.KeyCensus;
 import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.StateDigest;
@@ -54,6 +53,7 @@ public final class HostedGroup implements AutoCloseable {
     private final SavedState saved = new SavedState();
     private final CompletableFuture<Void> leading = new CompletableFuture<>();
     private final KeyCensus census;
+    private final GroupLoad load;
     private final AtomicBoolean handingOver = new AtomicBoolean();
     private volatile RaftGroup raft;
     private volatile GroupFigures figures;
@@ -96,8 +96,8 @@ public final class HostedGroup implements AutoCloseable {
         this.background = shared.background();
         Keyspace empty = newKeyspace(config);
         ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
-        EntryRunner runner =
-                new EntryRunner(empty, new LongReplies(loop), shared.observer(), System::nanoTime, reach);
+        this.load = new GroupLoad(loop, shared.observer());
+        EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, System::nanoTime, reach);
         this.slots = new SlotGroup(raftConfig.group(), config, loop, shared.environment(), runner, seed);
         this.figures = GroupFigures.of(runner);
         slots.onChange(this::publish);
@@ -260,9 +260,14 @@ public final class HostedGroup implements AutoCloseable {
         });
     }
 
-    /** Who hears which keys entries change, null: nobody. Called within {@link #between}. */
-    public void follower(KeyChanges.@Nullable Follower by) {
-        slots.runner().follower(by);
+    /** Whether what is committed has long been waiting to be applied, as after a start. */
+    public boolean isBehind() {
+        return machine.isBehind();
+    }
+
+    /** What its clients have it do. */
+    public GroupLoad load() {
+        return load;
     }
 
     /** Counts the changes of its slots; 0: there was none. A little behind. */
@@ -436,15 +441,6 @@ public final class HostedGroup implements AutoCloseable {
         }
     }
 
-    /** Who follows what becomes of the data; null: nobody. At once on the group's loop, else soon. */
-    public void onlooker(@Nullable Onlooker by) {
-        if (slots.loop().inEventLoop()) {
-            slots.runner().onlooker(by);
-        } else {
-            slots.loop().execute(() -> slots.runner().onlooker(by));
-        }
-    }
-
     /** @param index the applied index that {@code hex} is the state after */
     public record Digest(long index, String hex) {}
 
@@ -500,6 +496,6 @@ public final class HostedGroup implements AutoCloseable {
             slots.close();
         }).syncUninterruptibly();
         raft.close();
-        slots.loop().submit(() -> views.whenClosed(slots.keyspace()::close)).syncUninterruptibly();
+        slots.loop().submit(machine::close).syncUninterruptibly();
     }
 }

@@ -44,6 +44,8 @@ final class LongWrites {
         /** The log, while this replica may propose entries; else null. */
         @Nullable RaftGroup openLog();
 
+        EntryForm form();
+
         /** All parts are applied: the word to run them goes the way of every write. {@link #ended} follows. */
         void run(Write write);
 
@@ -155,7 +157,7 @@ final class LongWrites {
             if (write.sent == write.bytes()) {
                 write.running = true;
                 owner.run(write);
-            } else if (write.sent > 0 || log.leadsAlone()) {
+            } else if (write.sent > 0 || owner.form().asksNobody(log)) {
                 send(write, log);
             } else if (System.nanoTime() - askedNanos > BELIEVED_NANOS) {
                 ask(write, log);
@@ -200,8 +202,8 @@ final class LongWrites {
         finished(write);
         if (write.bytes() > OLD_MAX_BYTES) {
             Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes: while a member of its group runs"
-                    + " an older version of Balsa, or has not been heard since this node leads, " + OLD_MAX_BYTES
-                    + " are possible");
+                    + " an older version of Balsa, is at level 1 (balsa cluster level), or has not been heard since"
+                    + " this node leads, " + OLD_MAX_BYTES + " are possible");
         } else {
             owner.write(write.request, write.args);
         }

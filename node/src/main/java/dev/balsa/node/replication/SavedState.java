@@ -31,7 +31,7 @@ public final class SavedState {
     }
 
     /** The snapshot that runs, or a new one. */
-    synchronized CompletableFuture<Void> joinOrStart(Supplier<CompletableFuture<Void>> start) {
+    public synchronized CompletableFuture<Void> joinOrStart(Supplier<CompletableFuture<Void>> start) {
         CompletableFuture<Void> now = running;
         if (now == null || now.isDone()) {
             now = start.get();
@@ -41,17 +41,17 @@ public final class SavedState {
     }
 
     /** Whether a snapshot is being written, or is not in place yet. */
-    synchronized boolean isUnderWay() {
+    public synchronized boolean isUnderWay() {
         return running != null && !running.isDone();
     }
 
-    synchronized void writing(long nowMillis, long writes) {
+    public synchronized void writing(long nowMillis, long writes) {
         runningSinceMillis = nowMillis;
         writesBefore = writesAtLast;
         writesAtLast = writes;
     }
 
-    synchronized void written(long nowMillis, boolean ok) {
+    public synchronized void written(long nowMillis, boolean ok) {
         lastTookMillis = nowMillis - runningSinceMillis;
         runningSinceMillis = 0;
         lastOk = ok;

@@ -58,6 +58,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private final Eviction eviction;
     private final Refusals refusals;
     private final EntryForm form;
+    private final GroupOnlookers onlookers;
     private final SharedSettings.OnTheWay settings = new SharedSettings.OnTheWay();
     private final ScriptWatch watch;
     private final HeldBack held;
@@ -86,9 +87,10 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         runner.onWaiting(blocked::began);
         this.timer = new HousekeepingTimer(loop, () -> watch.isRunning() ? 0 : keepHouse());
         this.housekeeping = new Housekeeping(loop, runner, timer, watch::isRunning);
+        this.form = new EntryForm(runner, applied, environment);
         this.longWrites = new LongWrites(new LongWritesOwner(), applied, runner, clock, seeds);
         this.eviction = new Eviction(seeds, loop, environment, this);
-        this.form = new EntryForm(runner, applied);
+        this.onlookers = new GroupOnlookers(runner);
         this.held = new HeldBack(loop, () -> keyspace().loans(), config.waitingMaxBytes(), this::accept);
         runner.longReplies().onEnd(() -> housekeeping.schedule(true));
     }
@@ -104,6 +106,15 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     public EventLoop loop() {
         return loop;
+    }
+
+    /** Who follows what becomes of the data; on the loop. */
+    public GroupOnlookers onlookers() {
+        return onlookers;
+    }
+
+    EntryForm form() {
+        return form;
     }
 
     /** Where committed entries come from, and what must run after them. */
@@ -173,7 +184,9 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     }
 
     private void accept(Request request, Args args) {
-        if (watch.takes(request, args, this::accept) || held.takes(request, args)) {
+        // What a follower knows of loans may be old: who wants the leader is sent there at once.
+        boolean served = leads || request.followerMayServe();
+        if (watch.takes(request, args, this::accept) || served && held.takes(request, args)) {
             return;
         }
         timer.changed();
@@ -549,6 +562,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     /** What the writes that go in parts need of the group. */
     private final class LongWritesOwner implements LongWrites.Owner {
+        @Override
+        public EntryForm form() {
+            return form;
+        }
+
         @Override
         public @Nullable RaftGroup openLog() {
             tellIfQuiet(); // What was on its way may have ended just now.

@@ -2,7 +2,6 @@ package dev.balsa.node.replication;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.StateMachine;
@@ -40,6 +39,8 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final LeaderHeard leaders;
     private final String self;
     private volatile long term;
+    /** Owned by the loop. */
+    private boolean closed;
 
     /** What a state machine needs beside its group.
      *
@@ -87,6 +88,9 @@ public final class SlotGroupStateMachine implements StateMachine {
         GroupTimes times = group.runner().times;
         GroupTimes.Way way = proposal == null ? null : times.committedWay();
         Runnable work = () -> {
+            if (closed) {
+                return;
+            }
             long began = System.nanoTime();
             times.applies(way);
             guarded(() -> group.apply(index, term, data, proposal));
@@ -104,6 +108,11 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public boolean hasRoom(int entries, long bytes) {
         return queue.hasRoom(entries, bytes);
+    }
+
+    @Override
+    public boolean isBehind() {
+        return queue.isBehind();
     }
 
     @Override
@@ -207,12 +216,20 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     @Override
     public int entryFormat() {
-        return EntryHeader.READS;
+        return group.form().own();
     }
 
     @Override
     public void failed(Throwable cause) {
         onFailure.accept(cause);
+    }
+
+    /** Gives the data's memory back; entries that were delivered and still wait are not applied. On the loop. */
+    public void close() {
+        if (!closed) {
+            closed = true;
+            views.whenClosed(group.keyspace()::close);
+        }
     }
 
     private void guarded(Runnable work) {

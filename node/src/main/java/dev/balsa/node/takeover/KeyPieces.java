@@ -8,6 +8,7 @@ import dev.balsa.node.engine.value.Elements;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeSet;
 import dev.balsa.node.engine.value.LargeSortedSet;
+import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.QuickList;
 import dev.balsa.node.engine.value.Stream;
@@ -22,6 +23,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /*
  *     small      RESTORE name <payload>
@@ -52,6 +54,21 @@ public final class KeyPieces {
         void piece(List<byte[][]> commands, long size) throws IOException;
     }
 
+    /**
+     * A value that is not small, where it lies.
+     *
+     * @param large null for a string, whose bytes are at {@code offset}
+     */
+    public record Value(ValueType type, MemorySegment memory, long offset, int length, @Nullable LargeValue large) {
+        public static Value of(EntryView entry) {
+            return entry.isLarge() ? new Value(entry.type(), entry.segment(), 0, 0, entry.large())
+                    : new Value(entry.type(), entry.segment(), entry.valueOffset(), entry.valueLength(), null);
+        }
+    }
+
+    /** Where pieces go, and how long they are. */
+    private record Out(Sink sink, int pieceBytes) {}
+
     private KeyPieces() {}
 
     /** Whether one RESTORE of moderate size makes the value. */
@@ -75,26 +92,31 @@ public final class KeyPieces {
 
     /** Gives the pieces that make a value which is not small under a name that nothing is under. */
     public static void make(EntryView entry, byte[] name, Sink sink) throws IOException {
+        make(Value.of(entry), name, PIECE_BYTES, sink);
+    }
+
+    /** As the other, in pieces of about so many bytes. */
+    public static void make(Value value, byte[] name, int pieceBytes, Sink sink) throws IOException {
+        Out out = new Out(sink, pieceBytes);
         try {
-            switch (entry.type()) {
-                case STRING -> string(entry, name, sink);
-                case LIST -> list((QuickList) entry.large(), new Piece(sink, "RPUSH", name));
-                case SET -> set((LargeSet) entry.large(), entry.segment(), new Piece(sink, "SADD", name));
-                case HASH -> hash((LargeHash) entry.large(), entry.segment(), name, sink);
-                case ZSET -> sortedSet((LargeSortedSet) entry.large(), new Piece(sink, "ZADD", name));
-                case STREAM -> stream((Stream) entry.large(), name, sink);
+            switch (value.large) {
+                case null -> string(value, name, out);
+                case QuickList list -> list(list, new Piece(out, "RPUSH", name));
+                case LargeSet set -> set(set, value.memory, new Piece(out, "SADD", name));
+                case LargeHash hash -> hash(hash, value.memory, name, out);
+                case LargeSortedSet set -> sortedSet(set, new Piece(out, "ZADD", name));
+                default -> stream((Stream) value.large, name, out);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private static void string(EntryView entry, byte[] name, Sink sink) throws IOException {
-        int length = entry.valueLength();
-        for (int from = 0; from < length; from += PIECE_BYTES) {
-            int to = Math.min(length, from + PIECE_BYTES);
-            byte[] part = bytes(entry.segment(), entry.valueOffset() + from, to - from);
-            sink.piece(List.<byte[][]>of(new byte[][] {word("APPEND"), name, part}), to);
+    private static void string(Value value, byte[] name, Out out) throws IOException {
+        for (int from = 0; from < value.length; from += out.pieceBytes) {
+            int to = Math.min(value.length, from + out.pieceBytes);
+            byte[] part = bytes(value.memory, value.offset + from, to - from);
+            out.sink.piece(List.<byte[][]>of(new byte[][] {word("APPEND"), name, part}), to);
         }
     }
 
@@ -115,13 +137,13 @@ public final class KeyPieces {
         piece.end();
     }
 
-    private static void hash(LargeHash hash, MemorySegment memory, byte[] name, Sink sink) {
+    private static void hash(LargeHash hash, MemorySegment memory, byte[] name, Out out) {
         StringView view = new StringView(memory);
-        Piece piece = new Piece(sink, "HSET", name);
+        Piece piece = new Piece(out, "HSET", name);
         hash.table().forEach(field -> piece.add(hash.name(field, view).copy(), hash.value(field, view).copy()));
         piece.end();
         if (hash.timed() > 0) {
-            Batch batch = new Batch(sink);
+            Batch batch = new Batch(out);
             batch.size = ANY_SIZE; // a field whose time is over goes at once
             hash.table().forEach(field -> {
                 if (hash.deadline(field) != 0) {
@@ -147,11 +169,11 @@ public final class KeyPieces {
         piece.end();
     }
 
-    private static void stream(Stream stream, byte[] name, Sink sink) throws IOException {
-        sink.piece(List.<byte[][]>of(
+    private static void stream(Stream stream, byte[] name, Out out) throws IOException {
+        out.sink.piece(List.<byte[][]>of(
                 new byte[][] {word("RESTORE"), name, word("0"), DumpPayload.dumpGroups(stream),
                 word("REPLACE")}), 0);
-        Batch batch = new Batch(sink);
+        Batch batch = new Batch(out);
         StringView view = new StringView(stream.listpack().memory());
         StreamCursor cursor = stream.range(StreamId.ZERO, StreamId.MAX, false);
         while (cursor.next()) {
@@ -174,13 +196,13 @@ public final class KeyPieces {
 
     /** Commands that are handed on together when they are long enough. */
     private static final class Batch {
-        private final Sink sink;
+        private final Out out;
         private List<byte[][]> commands = new ArrayList<>();
         private long bytes;
         private long size;
 
-        Batch(Sink sink) {
-            this.sink = sink;
+        Batch(Out out) {
+            this.out = out;
         }
 
         void add(byte[]... command) {
@@ -188,7 +210,7 @@ public final class KeyPieces {
             for (byte[] word : command) {
                 bytes += word.length + ARGUMENT_BYTES;
             }
-            if (bytes >= PIECE_BYTES) {
+            if (bytes >= out.pieceBytes) {
                 end();
             }
         }
@@ -196,7 +218,7 @@ public final class KeyPieces {
         void end() {
             if (!commands.isEmpty()) {
                 try {
-                    sink.piece(commands, size);
+                    out.sink.piece(commands, size);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -214,8 +236,8 @@ public final class KeyPieces {
         private final List<byte[]> words = new ArrayList<>();
         private long bytes;
 
-        Piece(Sink sink, String command, byte[] name) {
-            batch = new Batch(sink);
+        Piece(Out out, String command, byte[] name) {
+            batch = new Batch(out);
             this.command = word(command);
             this.name = name;
         }
@@ -226,7 +248,7 @@ public final class KeyPieces {
             for (byte[] word : element) {
                 more += word.length + ARGUMENT_BYTES;
             }
-            if (bytes + more > PIECE_BYTES) {
+            if (bytes + more > batch.out.pieceBytes) {
                 end();
             }
             words.addAll(List.of(element));

@@ -93,6 +93,16 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void every_slot_has_a_master_and_the_node_names_itself_also_without_leaders_and_while_nodes_leave() {
+        leaders.heard(1, 3, "10.0.0.2:16379");
+        leaders.take(map.without(A).without(B).next());
+        assertThat(((RespReply.Verbatim) reply(3, commands::nodes)).text().lines()).containsExactlyInAnyOrder(
+                A + " 10.0.0.1:6380@16379 myself,master - 0 0 0 connected",
+                B + " 10.0.0.2:6380@16379 master - 0 0 3 connected 5461-10922",
+                C + " 10.0.0.3:6380@16379 master - 0 0 0 connected 0-5460 10923-16383");
+    }
+
+    @Test
     void nodes_are_lines_that_tell_masters_from_replicas() {
         leaders.heard(0, 3, "10.0.0.1:16379");
         leaders.heard(1, 4, "10.0.0.1:16379");
@@ -162,7 +172,7 @@ class ClusterCommandsTest {
 
         @Override
         public ClusterMap map() {
-            return map;
+            return leaders.map();
         }
 
         @Override

@@ -8,7 +8,6 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proxy.config.ConfigFile;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,8 @@ class StartMapTest {
     void a_group_that_has_given_its_slots_away_is_there_after_a_restart() throws Exception {
         NodeConfig config = NodeConfig.load(null, List.of("--dir", directory.toString(),
                 "--port", "6379", "--cluster-port", "6479", "--raft-port", "16379"));
-        ClusterMap map = map(4, SELF).withSlots(0, new BitSet());
+        ClusterMap map = new ClusterMap(4, map(4, SELF).nodes(),
+                List.of(new ClusterMap.Group(0, List.of(), List.of(SELF))));
         StartMap.keep(directory, map);
         assertThat(StartMap.of(config, SELF)).isEqualTo(map);
     }

@@ -42,6 +42,7 @@ class ReadinessTest {
                     case "map" -> map;
                     case "leaders" -> leaders;
                     case "groups" -> List.of(group);
+                    case "isBehind" -> false;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         return new Readiness(node, members).unready();

@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,17 @@ class ApplyQueueTest {
         allThere.countDown();
         assertThat(turn.get(30, TimeUnit.SECONDS)).isLessThan(ENTRIES / 2);
         assertThat(after.get(30, TimeUnit.SECONDS)).isEqualTo(ENTRIES);
+    }
+
+    @Test
+    void it_is_behind_from_when_something_has_waited_for_long_until_that_has_run() throws Exception {
+        ApplyQueue queue = new ApplyQueue(loop, 1 << 30);
+        CountDownLatch mayGoOn = new CountDownLatch(1);
+        loop.execute(() -> await(mayGoOn));
+        CompletableFuture<Boolean> afterwards = CompletableFuture.supplyAsync(queue::isBehind, queue);
+        Awaitility.await().until(queue::isBehind);
+        mayGoOn.countDown();
+        assertThat(afterwards.get(30, TimeUnit.SECONDS)).isFalse();
     }
 
     @Test

@@ -36,7 +36,7 @@ final class GroupPlanTest {
         set(first);
         set(GroupPlan.NONE.wish(5, List.of(0)));
         assertThat(inForce()).isEqualTo(first);
-        GroupPlan founding = first.found(2, List.of(0), List.of("a", "b"));
+        GroupPlan founding = first.found(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
         set(founding);
         log.restart(directory);
         assertThat(inForce()).isEqualTo(founding);
@@ -46,7 +46,7 @@ final class GroupPlanTest {
     @Test
     void what_is_wished_of_nodes_stays_until_they_are_gone() throws IOException {
         Wishes wishes = Wishes.NONE.drain("a", true).lead(1, "b").with(new Wishes.Spread(3, "b"))
-                .with(Wishes.Balance.OFF);
+                .with(Wishes.Balance.OFF).choose(0, "b");
         set(GroupPlan.NONE.wish(3, List.of(0)).with(wishes));
         assertThat(inForce()).isEqualTo(GroupPlan.NONE);
         set(GroupPlan.NONE.with(wishes));
@@ -55,15 +55,16 @@ final class GroupPlanTest {
         assertThat(wishes.about(List.of("a", "c"), List.of(0, 1)).text())
                 .isEqualTo("drained=a replicas=3: balance=OFF");
         assertThat(wishes.drain("a", false).lead(1, null).with(Wishes.Spread.ALL).with(Wishes.Balance.ON))
-                .isEqualTo(Wishes.NONE);
+                .isEqualTo(Wishes.NONE.choose(0, "b"));
     }
 
     @Test
     void no_group_ever_gets_the_number_of_another_one() {
         GroupPlan fewer = GroupPlan.NONE.wish(1, List.of(0, 1, 2)).wish(0, List.of(0));
-        assertThat(fewer.found(2, List.of(0), List.of("a")).founding().keySet()).containsExactly(3, 4);
-        GroupPlan givenUp = fewer.found(2, List.of(0), List.of("a")).givenUp();
+        List<List<String>> two = List.of(List.of("a"), List.of("a"));
+        assertThat(fewer.found(List.of(0), two).founding().keySet()).containsExactly(3, 4);
+        GroupPlan givenUp = fewer.found(List.of(0), two).givenUp();
         assertThat(givenUp.isDone()).isTrue();
-        assertThat(givenUp.found(1, List.of(0), List.of("a")).founding().keySet()).containsExactly(5);
+        assertThat(givenUp.found(List.of(0), two.subList(0, 1)).founding().keySet()).containsExactly(5);
     }
 }

@@ -57,8 +57,9 @@ public final class ClusterMap {
     private void assign(Group group, short index) {
         for (SlotRange range : group.slots()) {
             for (int slot = range.first(); slot <= range.last(); slot++) {
-                short other = groupOfSlot[slot];
-                check(other == NONE, "slot " + slot + " stands twice, last in group " + group.id());
+                if (groupOfSlot[slot] != NONE) {
+                    throw wrong("slot " + slot + " stands twice, last in group " + group.id());
+                }
                 groupOfSlot[slot] = index;
             }
         }
@@ -122,13 +123,18 @@ public final class ClusterMap {
                 .toList());
     }
 
-    /** The same where a group has these slots, and no other group has one of them. */
+    /** The same where a group has these slots, too, and no other group has one of them. */
     public ClusterMap withSlots(int group, BitSet slots) {
         return new ClusterMap(epoch, nodes, groups.stream()
                 .map(each -> {
                     BitSet left = each.slotSet();
-                    left.andNot(slots);
-                    return new Group(each.id(), ranges(each.id() == group ? slots : left), each.members());
+                    if (each.id() == group) {
+                        // What it has given away stays until another group claims it: no slot is nobody's.
+                        left.or(slots);
+                    } else {
+                        left.andNot(slots);
+                    }
+                    return new Group(each.id(), ranges(left), each.members());
                 })
                 .toList());
     }
@@ -178,8 +184,12 @@ public final class ClusterMap {
 
     private static void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw new IllegalArgumentException("cluster map: " + otherwise);
+            throw wrong(otherwise);
         }
+    }
+
+    private static IllegalArgumentException wrong(String why) {
+        return new IllegalArgumentException("cluster map: " + why);
     }
 
     /**

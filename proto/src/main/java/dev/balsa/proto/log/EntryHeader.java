@@ -28,7 +28,7 @@ package dev.balsa.proto.log;
 public final class EntryHeader {
     public static final int VERSION = 1;
     /** Which entries this program can read; counts up with each new version or flag. 1: neither of the next two. */
-    public static final int READS = 7;
+    public static final int READS = 8;
     /** From here on programs know {@link #PARTS}. */
     public static final int READS_PARTS = 2;
     /** From here on programs know {@link #AS_7_2}. */
@@ -41,6 +41,8 @@ public final class EntryHeader {
     public static final int READS_SENDERS = 6;
     /** From here on programs know BALSA LEND and BALSA SETTLE, which need no flag. */
     public static final int READS_LOANS = 7;
+    /** From here on programs know BALSA SLOTRUN, which needs no flag. */
+    public static final int READS_LARGE_MOVES = 8;
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands wait. */

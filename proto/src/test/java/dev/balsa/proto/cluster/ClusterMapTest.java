@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.proto.cluster.ClusterMap.Group;
 import dev.balsa.proto.cluster.ClusterMap.Node;
 import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.testkit.Seed;
 import java.util.List;
 import java.util.Random;
@@ -28,6 +29,14 @@ final class ClusterMapTest {
 
         assertThat(read).isEqualTo(MAP).hasSameHashCodeAs(MAP).hasToString(MAP.toString());
         assertThat(ClusterMapCodec.decode(ClusterMapCodec.encode(ClusterMap.EMPTY))).isEqualTo(ClusterMap.EMPTY);
+    }
+
+    @Test
+    void a_group_that_claims_slots_leaves_none_without_a_group() {
+        // It has given 0-99 away, and the other group has not said so yet.
+        ClusterMap claimed = MAP.withSlots(3, Slots.parse("150-200"));
+        assertThat(claimed.groups()).extracting(group -> Slots.text(group.slotSet()))
+                .containsExactly("0-99,150-200", "100-149");
     }
 
     @Test

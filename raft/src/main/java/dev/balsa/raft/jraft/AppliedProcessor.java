@@ -33,7 +33,7 @@ final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
         long committed = node == null ? 0 : NodeIndexes.committed(node);
         return ReadIndexResponse.newBuilder()
                 .setIndex(committed)
-                .setSuccess(node != null && NodeIndexes.applied(node) >= committed)
+                .setSuccess(node != null && NodeIndexes.applied(node) >= committed && !group.machine().isBehind())
                 .build();
     }
 

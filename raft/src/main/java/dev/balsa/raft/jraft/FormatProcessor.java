@@ -36,7 +36,8 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
                 ? RpcFactoryHelper.responseFactory().newResponse(defaultResp(), RaftError.ENOENT,
                         "group %s is not open",
                         request.getGroupId())
-                : ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(Integer.toString(group.entryFormat())).build();
+                : ErrorResponse.newBuilder().setErrorCode(0)
+                        .setErrorMsg(Integer.toString(group.machine().entryFormat())).build();
     }
 
     @Override
@@ -58,7 +59,7 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     }
 
     private static MemberFormats askAll(JRaftHost host, JRaftGroup group) {
-        int lowest = group.entryFormat();
+        int lowest = group.machine().entryFormat();
         List<String> members = group.members();
         boolean complete = !members.isEmpty();
         for (String member : members) {

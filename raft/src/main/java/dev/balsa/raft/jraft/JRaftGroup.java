@@ -464,10 +464,6 @@ final class JRaftGroup implements RaftGroup {
         }
     }
 
-    int entryFormat() {
-        return machine.entryFormat();
-    }
-
     @Override
     public CompletableFuture<MemberFormats> memberFormats() {
         return FormatProcessor.ask(host, this);

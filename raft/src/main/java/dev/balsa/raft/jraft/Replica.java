@@ -158,8 +158,8 @@ final class Replica {
         var initial = new Configuration();
         member.founders().keySet().forEach(peer -> initial.addPeer(new PeerId(JRaftHost.endpoint(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
-        NodeOptions options =
-                JRaftOptions.node(host.port().nodeOptions(adapter::appliedIndex), config, initial, adapter, files);
+        NodeOptions options = JRaftOptions.node(host.port().nodeOptions(adapter::appliedIndex,
+                group.machine()::isBehind), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
         Throwable thrown = null;

@@ -14,6 +14,7 @@ import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.jraft.rpc.TermWitness;
 import io.netty.channel.EventLoopGroup;
 import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +92,8 @@ final class RpcPort implements AutoCloseable {
     }
 
     /** Empty options for a node that talks through this port. */
-    NodeOptions nodeOptions(LongSupplier committed) {
-        return rpc.nodeOptions(committed);
+    NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
+        return rpc.nodeOptions(committed, behind);
     }
 
     /** Asks another process and waits for its answer: for a thread that may block. */

@@ -1,8 +1,8 @@
 package dev.balsa.raft.jraft;
 
 import dev.balsa.raft.segment.DiskSync;
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +28,29 @@ final class SafeFile {
     static void write(Path file, int magic, byte[] content) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
         bytes.putInt(magic).putInt(content.length).putInt(crc(content)).put(content).flip();
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Path temporary = temporary(file);
         // Not a channel: an interrupt would close it and hide whether the fsync has failed.
-        try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+        try (RandomAccessFile out = new RandomAccessFile(temporary.toFile(), "rw")) {
+            // Not emptied first: it may hold the last room that there is.
             out.write(bytes.array(), 0, bytes.limit());
+            out.setLength(bytes.limit());
             out.getFD().sync();
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DiskSync.directory(temporary.resolveSibling("."));
+    }
+
+    private static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + ".tmp");
+    }
+
+    /** Takes the block that the next {@link #write} of a short content needs, so that it works on a full disk. */
+    static void keepRoom(Path file) {
+        try (RandomAccessFile out = new RandomAccessFile(temporary(file).toFile(), "rw")) {
+            out.write(0);
+        } catch (IOException _) {
+            // Then the next write needs room of its own, and says so if there is none.
+        }
     }
 
     /**

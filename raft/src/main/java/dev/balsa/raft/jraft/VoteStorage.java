@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Term and vote of a replica. Unlike JRaft's own: always fsynced, whatever the log does, because a vote that is
  * forgotten can be given twice in one term; with a checksum; and a file that is missing from a replica that has voted
- * is an error, not term 0.
+ * is an error, not term 0. Room for the next vote is kept: members with full disks can still elect who serves reads.
  *
  * <pre>
  * term 8 bytes | vote as text, empty = none
@@ -76,6 +76,7 @@ final class VoteStorage implements RaftMetaStorage {
             byte[] content = SafeFile.readToKeep(file, MAGIC);
             vote = decodeVote(file, content);
             term = ByteBuffer.wrap(content).getLong();
+            SafeFile.keepRoom(file);
             return true;
         } catch (IOException e) {
             LOG.error("cannot read term and vote: {}", e.getMessage(), e);
@@ -104,6 +105,7 @@ final class VoteStorage implements RaftMetaStorage {
         byte[] content = ByteBuffer.allocate(Long.BYTES + text.length).putLong(newTerm).put(text).array();
         try {
             SafeFile.write(file, MAGIC, content);
+            SafeFile.keepRoom(file);
             term = newTerm;
             vote = newVote.copy();
             return true;

@@ -121,6 +121,7 @@ final class GuardsTest {
             broken.awaitValue(1);
             // A vote can no longer be written: its temporary file is a directory.
             Path obstacle = broken.directory.resolve("votes").resolve("votes.tmp");
+            Files.deleteIfExists(obstacle);
             Files.createDirectory(obstacle);
             leader.close();
             await().atMost(PATIENCE).until(() -> broken.group().status().role().equals("error"));

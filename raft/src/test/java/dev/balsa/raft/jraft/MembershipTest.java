@@ -283,6 +283,30 @@ final class MembershipTest {
     }
 
     @Test
+    void a_member_whose_machine_has_taken_the_log_and_yet_to_run_it_is_not_handed_leadership() throws Exception {
+        try (var cluster = TestCluster.calm(root, "behind", 3)) {
+            cluster.write(1);
+            Member leader = cluster.leader();
+            Member target = cluster.follower();
+            target.machine.behind = true;
+            assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
+            target.machine.behind = false;
+            TestCluster.handOver(leader, target);
+        }
+    }
+
+    @Test
+    void members_that_are_all_behind_elect_a_leader_all_the_same() throws Exception {
+        try (var cluster = TestCluster.started(root, "all-behind", 3)) {
+            cluster.write(1);
+            cluster.members.forEach(member -> member.machine.behind = true);
+            cluster.leader().close();
+            cluster.write(2);
+            assertThat(cluster.leader().machine.values()).contains(1L, 2L);
+        }
+    }
+
+    @Test
     void a_leader_without_majority_answers_no_read_and_no_write() throws Exception {
         try (var cluster = TestCluster.started(root, "minority", 3)) {
             cluster.write(1);

@@ -5,7 +5,6 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.GroupCount;
-import dev.balsa.node.cli.remote.ReplicaCount;
 import dev.balsa.node.cli.remote.SlotOrders;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.io.PrintWriter;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "cluster",
         description = "For those who look after a cluster.",
         subcommands = {MayStopCommand.class, DrainCommand.class, LeadCommand.class, RemoveNodeCommand.class,
-                ReplaceCommand.class, ReplicasCommand.class, BalanceCommand.class, GroupsCommand.class})
+                ReplaceCommand.class, ReplicasCommand.class, BalanceCommand.class, GroupsCommand.class,
+                LevelCommand.class})
 public final class ClusterCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
@@ -66,7 +67,6 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         }
         Access access = cluster.access();
         new GroupCount(() -> cluster.report(access), access).requireCalm();
-        ReplicaCount.requireAll(cluster.report(access), "slots move");
         int count = orders.give(wished, target);
         out.println(count == 0 ? "nothing to do: group " + target + " has them"
                 : count + " slots are on their way to group " + target + "; 'balsa cluster cancel' ends that");
@@ -79,12 +79,26 @@ public final class ClusterCommand extends Subcommand implements Runnable {
 
     @Command(name = "cancel", description = "Ends all moves of slots, and a change of the number of"
             + " groups; what has moved stays where it is.")
-    int cancel(@Mixin AnyNode cluster) throws IOException, InterruptedException {
+    int cancel(
+            @Option(names = "--wait", paramLabel = "SECONDS",
+                    description = "Waits at most so long until steps that are under way have ended.") int patience,
+            @Option(names = "--dry-run", description = "Only says what would end.") boolean dryRun,
+            @Mixin AnyNode cluster)
+            throws IOException, InterruptedException {
         Access access = cluster.access();
-        new GroupCount(() -> cluster.report(access), access).cancel();
-        orders(cluster).cancel();
-        spec.commandLine().getOut().println("no more slots will move");
-        spec.commandLine().getOut().flush();
+        GroupCount groups = new GroupCount(() -> cluster.report(access), access);
+        SlotOrders orders = orders(cluster);
+        if (dryRun) {
+            List<String> plan = Stream.concat(groups.underWay().stream(), orders.underWay().stream()).toList();
+            (plan.isEmpty() ? List.of("nothing: no slots are moving") : plan).forEach(this::say);
+            return 0;
+        }
+        groups.cancel();
+        orders.cancel();
+        say("no more slots will move; the command that ordered them has them go on");
+        if (patience > 0) {
+            awaitMoved(orders, patience, spec.commandLine().getOut());
+        }
         return 0;
     }
 

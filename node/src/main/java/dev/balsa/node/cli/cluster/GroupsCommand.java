@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "groups",
         sortOptions = false,
-        description = "Changes how many groups share the slots, while clients work. New ones are founded by all nodes"
+        description = "Changes how many groups share the slots, while clients work. New ones are founded"
                 + " and get their share of the slots; those that are too many give theirs away and end.",
         footer = {
             "",

@@ -5,6 +5,7 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Copying;
 import dev.balsa.node.cli.remote.MapChange;
 import dev.balsa.node.cli.remote.Patience;
 import dev.balsa.node.cli.remote.ReplicaCount;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,20 +77,22 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         String what = Standing.name(report, node.id()) + " (" + node.clusterAddress() + ")";
+        Wishes.Spread spread = ReplicaCount.wished(report);
+        Map<String, String> zones = ReplicaCount.zones(report);
         if (dryRun) {
             out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would be left");
+            out.println(Copying.estimate(
+                    Copying.ofReplicas(report, Placement.left(report.map(), node.id(), spread, zones).groups())));
             out.flush();
             return 0;
         }
-        Wishes.Spread spread = ReplicaCount.wished(report);
-        Map<String, String> zones = ReplicaCount.zones(report);
         ClusterMap map = new MapChange(() -> cluster.report(access), access)
                 .apply(now -> Placement.left(now, node.id(), spread, zones));
         out.println(what + " is removed from the map, which has " + map.nodes().size() + " nodes now. To take it back,"
                 + " start it with an empty directory and 'join'");
         out.flush();
         if (patience > 0) {
-            awaitGone(() -> cluster.again(access, List.of()), node, until, patience);
+            awaitGone(() -> cluster.again(access, List.of()), node, until, patience, this::say);
         }
         return 0;
     }
@@ -101,9 +105,9 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
     }
 
     /** Waits until all groups go on without it. */
-    static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int patience)
-            throws InterruptedException {
-        if (!Patience.until(until, () -> !reports.get().counts(node))) {
+    static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int patience,
+            Consumer<String> progress) throws InterruptedException {
+        if (!Patience.forGroups(until, () -> reports.get().counting(node), progress)) {
             throw new UserError("after " + patience + " s some group still counts it; they go on by themselves, see"
                     + " 'balsa status'");
         }

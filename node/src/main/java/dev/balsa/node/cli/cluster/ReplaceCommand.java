@@ -5,7 +5,9 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Copying;
 import dev.balsa.node.cli.remote.MapChange;
+import dev.balsa.node.cli.remote.Patience;
 import dev.balsa.node.cli.remote.Standing;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -80,9 +82,15 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         if (next.equals(leaving)) {
             throw new UserError(old + " and " + successor + " are the same node");
         }
+        // One that has just died may have led groups.
+        boolean _ = Patience.until(until,
+                () -> cluster.again(access, List.of()).leads().stream().allMatch(lead -> lead.leader() != null));
+        requireCopies(cluster.again(access, List.of()), leaving);
         if (dryRun) {
             say(names + "would leave when " + place + " has all data; " + (report.map().nodes().size() - 1)
                     + " nodes would be left");
+            say(Copying.estimate(
+                    Copying.ofReplicas(report, Placement.replaced(report.map(), leaving.id(), next.id()).groups())));
             return 0;
         }
         var _ = new MapChange(() -> cluster.again(access, List.of()), access)
@@ -90,10 +98,25 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         say(names + "leaves when " + place + " has all data. To take it back, start it with an empty directory and"
                 + " 'join'");
         if (patience > 0) {
-            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, patience);
+            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, patience, this::say);
             say("it has left");
         }
         return 0;
+    }
+
+    /** A node that was taken out does not start again: whatever it has must be elsewhere, too. */
+    private static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
+        for (ClusterReport.Lead lead : report.leads()) {
+            String name = Standing.name(report, leaving.id());
+            if (lead.group().members().equals(List.of(leaving.id()))) {
+                throw new UserError(name + " holds the only copy of group " + lead.group().id() + ". First: balsa"
+                        + " cluster replicas 3 --wait 600");
+            }
+            if (lead.leader() == null && lead.group().members().contains(leaving.id())) {
+                throw new UserError(name + " may hold the last up-to-date copy of group " + lead.group().id()
+                        + ", which nobody leads: start it, or enough of the other members");
+            }
+        }
     }
 
     /** Who is to come, once it is there and answers. */

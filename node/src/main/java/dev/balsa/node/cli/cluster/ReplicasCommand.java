@@ -70,7 +70,7 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
         }
         say("replicas are on their way" + (wished.isAll() ? "" : "; 'balsa cluster replicas all' brings them back"));
         if (patience > 0) {
-            if (!replicas.await(wished, until)) {
+            if (!replicas.await(wished, until, this::say)) {
                 throw new UserError("after " + patience + " s they are still under way; it goes on by itself");
             }
             say("done");

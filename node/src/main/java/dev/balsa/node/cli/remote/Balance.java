@@ -38,10 +38,14 @@ public final class Balance {
 
     /** What is wished, as the leader of the first group says. */
     static Wishes wishes(ClusterReport report) {
+        return Wishes.of(ofFirstLeader(report, "wishes"));
+    }
+
+    private static String ofFirstLeader(ClusterReport report, String field) {
         ClusterMap.Node leader = report.leads().getFirst().leader();
         return report.answers().stream()
                 .filter(answer -> answer.report() != null && answer.node().equals(leader))
-                .map(answer -> Wishes.of(answer.report().text("wishes"))).findFirst().orElse(Wishes.NONE);
+                .map(answer -> answer.report().text(field)).findFirst().orElse("");
     }
 
     /** What comes next, or why nothing does, in a sentence. */
@@ -64,7 +68,9 @@ public final class Balance {
                         + " to " + Standing.name(report, preferred.id()) + ", when that is up to date");
             }
         }
-        return next.isEmpty() ? "nothing to do: leaders and replicas are where they belong" : next.getFirst();
+        String byLoad = ofFirstLeader(report, "balance");
+        return !next.isEmpty() ? next.getFirst()
+                : byLoad.isEmpty() ? "nothing to do: leaders and replicas are where they belong" : byLoad;
     }
 
     private static List<String> replicas(ClusterReport report, Wishes.Spread spread) {

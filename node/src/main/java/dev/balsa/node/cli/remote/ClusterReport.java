@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -150,20 +151,14 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
                 + "': say one of " + all + ", or its number in 'balsa status'");
     }
 
-    /** Whether some group is not led, or still has a node as its leader or member, whatever the map says. */
-    public boolean counts(ClusterMap.Node node) {
-        for (Lead lead : leads()) {
-            if (lead.leader() == null || lead.report() == null || lead.leader().id().equals(node.id())) {
-                return true;
-            }
-            for (NodeReport follower : lead.report().list("followers")) {
-                // A leader calls one that is not in the map by its address.
-                if (follower.text("id").equals(node.id()) || follower.text("id").equals(node.raftAddress())) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    /** The groups that are not led, or still have a node as their leader or member, whatever the map says. */
+    public List<Integer> counting(ClusterMap.Node node) {
+        // A leader calls one that is not in the map by its address.
+        Set<String> names = Set.of(node.id(), node.raftAddress());
+        return leads().stream()
+                .filter(lead -> lead.leader() == null || lead.report() == null || names.contains(lead.leader().id())
+                        || lead.report().list("followers").stream().anyMatch(one -> names.contains(one.text("id"))))
+                .map(lead -> lead.group().id()).toList();
     }
 
     /** Whether every node answers and every group is led. */

@@ -3,13 +3,13 @@ package dev.balsa.node.cli.remote;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.SlotSpread;
 import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.Wishes;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,10 +19,11 @@ import java.util.function.Supplier;
  * is written down, and looked after. Used by one thread.
  */
 public final class GroupCount {
-    private static final int MAX = 64;
+    private static final int MAX = 1024;
+    /** Each costs threads, and a part of a core. */
+    private static final int REPLICAS_OF_A_NODE_MAX = 64;
     private static final int LOOK_MILLIS = 500;
     private static final int MAP_LOOKS = 10;
-    private static final double BYTES_PER_SECOND = 50 << 20;
     private static final String WISHED = "groups-wished";
 
     private final Supplier<ClusterReport> reports;
@@ -50,6 +51,12 @@ public final class GroupCount {
         return true;
     }
 
+    /** What {@link #cancel} would end, in a sentence; none: nothing. */
+    public List<String> underWay() {
+        int wished = wished(reports.get());
+        return wished == 0 ? List.of() : List.of("the change to " + many(wished) + " would end where it is");
+    }
+
     /** Has the groups stay as they are. */
     public void cancel() throws IOException, InterruptedException {
         if (wished(reports.get()) != 0) {
@@ -66,16 +73,27 @@ public final class GroupCount {
         }
     }
 
-    private static void requirePossible(int count) {
+    private void requirePossible(int count) {
         if (count < 1 || count > MAX) {
             throw new UserError("a cluster has 1 to " + MAX + " groups, not " + count);
         }
+        ClusterReport report = reports.get();
+        requireRoom(count, report.map().nodes().size(), ReplicaCount.wished(report));
     }
 
-    /** Every node founds the new groups, and has to know when some end. */
+    /** @throws UserError if a node would have too many replicas */
+    static void requireRoom(int groups, int nodes, Wishes.Spread spread) {
+        boolean all = spread.isAll() || !spread.whole().isEmpty();
+        int each = all ? groups : Math.ceilDiv(groups * Math.min(nodes, spread.replicas()), nodes);
+        if (each > REPLICAS_OF_A_NODE_MAX) {
+            throw new UserError("a node would have replicas of " + each + " groups, and " + REPLICAS_OF_A_NODE_MAX
+                    + " are the most. It takes fewer groups, or more nodes than replicas: balsa cluster replicas 3");
+        }
+    }
+
+    /** Any node may have to found new groups, and each has to know when some end. */
     private ClusterReport able() {
         ClusterReport report = reports.get();
-        ReplicaCount.requireAll(report, "groups come and go");
         for (ClusterReport.Answer answer : report.answers()) {
             String node = Standing.name(report, answer.node().id());
             if (answer.report() == null) {
@@ -114,11 +132,11 @@ public final class GroupCount {
         List<Integer> there = ids(report.map());
         List<String> lines = new ArrayList<>();
         if (there.size() < count) {
-            lines.add(many(count - there.size()) + " more would be founded by all nodes");
+            lines.add(many(count - there.size()) + " more would be founded");
         }
-        double bytes = 0;
+        long bytes = 0;
         for (SlotSpread.Move move : moves(report.map(), count)) {
-            bytes += bytes(report, move);
+            bytes += Copying.ofSlots(report, move.source(), move.slots());
             String target = there.contains(move.target()) ? "group " + move.target() : "a new group";
             lines.add("group " + move.source() + " would send " + move.slots().cardinality() + " slots to " + target
                     + ": " + Slots.text(move.slots()));
@@ -127,8 +145,7 @@ public final class GroupCount {
             lines.add("group " + id + " would end");
         }
         if (!lines.isEmpty()) {
-            lines.add(String.format(Locale.ROOT, "about %s would be copied, in %.0f s or more",
-                    StatusTable.size((long) bytes), Math.ceil(bytes / BYTES_PER_SECOND)));
+            lines.add(Copying.estimate(bytes));
         }
         return lines;
     }
@@ -142,16 +159,6 @@ public final class GroupCount {
             throw new UserError("slots are moving now: wait for the end, or end it with 'balsa cluster cancel'");
         }
         return SlotSpread.of(held, held.keySet().stream().limit(count).toList());
-    }
-
-    private static double bytes(ClusterReport report, SlotSpread.Move move) {
-        for (ClusterReport.Lead lead : report.leads()) {
-            if (lead.group().id() == move.source() && lead.report() != null) {
-                return (double) lead.report().number("used-bytes") * move.slots().cardinality()
-                        / Math.max(1, lead.group().slotSet().cardinality());
-            }
-        }
-        return 0;
     }
 
     /**

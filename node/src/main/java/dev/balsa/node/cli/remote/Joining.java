@@ -1,6 +1,7 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.NodeIdentity;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
@@ -144,7 +145,10 @@ public final class Joining {
             return;
         }
         Access access = Access.link(config);
-        Wishes.Spread spread = ReplicaCount.wished(ClusterReport.ask(address, access));
+        ClusterReport report = ClusterReport.ask(address, access);
+        Wishes.Spread spread = ReplicaCount.wished(report);
+        new FirstSlots((int) report.answers().stream().filter(answer -> answer.report() != null)
+                .mapToLong(answer -> answer.report().number("first-groups")).max().orElse(0)).keep(config.dir());
         ClusterMap map = new MapChange(() -> ClusterReport.ask(address, access), access)
                 .apply(now -> with(now, self, spread));
         StartMap.keep(config.dir(), map);

@@ -16,9 +16,11 @@ final class PlanChange {
     private static final byte[] COMMAND = "BALSA".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SUBCOMMAND = "SETGROUPS".getBytes(StandardCharsets.US_ASCII);
 
+    private final Supplier<ClusterReport> reports;
     private final GroupLeader first;
 
     PlanChange(Supplier<ClusterReport> reports, Access access) {
+        this.reports = reports;
         this.first = new GroupLeader(0, reports, access);
     }
 
@@ -32,6 +34,7 @@ final class PlanChange {
 
     /** Makes the change; returns the plan in force. */
     GroupPlan apply(UnaryOperator<GroupPlan> change) throws IOException, InterruptedException {
+        Levels.requireNewest(reports.get());
         Answer answer = new Answer(false, now());
         while (!answer.done) {
             answer = ask(change.apply(answer.plan));

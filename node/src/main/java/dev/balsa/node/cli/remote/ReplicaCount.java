@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -61,6 +61,7 @@ public final class ReplicaCount {
             throw new UserError(next.replicas() + " replicas survive no more than " + (next.replicas() - 1)
                     + " do: say an odd number, or 'all'");
         }
+        GroupCount.requireRoom(report.map().groups().size(), report.map().nodes().size(), next);
         for (ClusterReport.Answer answer : report.answers()) {
             String node = Standing.name(report, answer.node().id());
             if (answer.report() == null) {
@@ -91,8 +92,8 @@ public final class ReplicaCount {
         ClusterReport report = able(next);
         ClusterMap map = report.map();
         List<String> lines = new ArrayList<>();
-        long bytes = 0;
-        for (ClusterMap.Group group : Placement.of(map, next, Placement.zones(map, zones(report), _ -> true))) {
+        List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, zones(report), _ -> true));
+        for (ClusterMap.Group group : placed) {
             Set<String> before = new HashSet<>(members(map, group.id()));
             Set<String> leaving = new HashSet<>(before);
             leaving.removeAll(group.members());
@@ -103,12 +104,9 @@ public final class ReplicaCount {
                         + (coming.isEmpty() || leaving.isEmpty() ? "" : " and")
                         + (leaving.isEmpty() ? "" : " would leave " + names(report, leaving)));
             }
-            bytes += coming.size() * report.leads().stream()
-                    .filter(lead -> lead.group().id() == group.id() && lead.report() != null)
-                    .mapToLong(lead -> lead.report().number("used-bytes")).sum();
         }
-        if (bytes > 0) {
-            lines.add(String.format(Locale.ROOT, "about %s would be copied", StatusTable.size(bytes)));
+        if (!lines.isEmpty()) {
+            lines.add(Copying.estimate(Copying.ofReplicas(report, placed)));
         }
         return lines;
     }
@@ -125,7 +123,7 @@ public final class ReplicaCount {
     /** Writes the wish down; false: so it is. */
     public boolean wish(Wishes.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
-        if (plan.now().wishes().spread().equals(next) && isThere(report, next)) {
+        if (plan.now().wishes().spread().equals(next) && notThere(report, next).isEmpty()) {
             return false;
         }
         var _ = plan.apply(now -> now.with(now.wishes().with(next)));
@@ -138,29 +136,18 @@ public final class ReplicaCount {
     }
 
     /** Waits until all replicas are where they belong. @return whether it came to that in time */
-    public boolean await(Wishes.Spread next, long untilNanos) throws InterruptedException {
-        return Patience.until(untilNanos, () -> isThere(report(), next));
+    public boolean await(Wishes.Spread next, long untilNanos, Consumer<String> progress) throws InterruptedException {
+        return Patience.forGroups(untilNanos, () -> notThere(report(), next), progress);
     }
 
-    /** Whether each group's leader has as many members as wished, and those of the map. */
-    private static boolean isThere(ClusterReport report, Wishes.Spread wished) {
+    /** The groups whose leaders do not have as many members as wished, or not those of the map. */
+    private static List<Integer> notThere(ClusterReport report, Wishes.Spread wished) {
         int nodes = report.map().nodes().size();
-        return report.leads().stream().allMatch(lead -> {
+        return report.leads().stream().filter(lead -> {
             boolean all = wished.isAll() || lead.group().id() == 0;
             List<String> members = lead.group().members();
-            return lead.report() != null && members.size() == (all ? nodes : Math.min(nodes, wished.replicas()))
-                    && Set.of(lead.report().text("members").split(",", -1)).equals(Set.copyOf(members));
-        });
-    }
-
-    /** @throws UserError if not every node has every group: then {@code what} cannot be */
-    public static void requireAll(ClusterReport report, String what) {
-        for (ClusterMap.Group group : report.map().groups()) {
-            if (group.members().size() < report.map().nodes().size()) {
-                throw new UserError(what + " only while every node has every group, and group " + group.id() + " is on "
-                        + group.members().size() + " of " + report.map().nodes().size() + " nodes. First: balsa cluster"
-                        + " replicas all --wait 600");
-            }
-        }
+            return lead.report() == null || members.size() != (all ? nodes : Math.min(nodes, wished.replicas()))
+                    || !Set.of(lead.report().text("members").split(",", -1)).equals(Set.copyOf(members));
+        }).map(lead -> lead.group().id()).toList();
     }
 }

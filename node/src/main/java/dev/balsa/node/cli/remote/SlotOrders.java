@@ -38,13 +38,29 @@ public final class SlotOrders {
     /** What an order would do, in one sentence for each group that has some of the slots. */
     public List<String> plan(BitSet slots, int target) throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
-        for (ClusterMap.Group group : sources(reports.get().map(), target)) {
+        ClusterReport report = reports.get();
+        long bytes = 0;
+        for (ClusterMap.Group group : sources(report.map(), target)) {
             BitSet held = state(group).held();
             held.and(slots);
             if (!held.isEmpty()) {
                 lines.add("group " + group.id() + " would send " + held.cardinality() + " slots to group " + target
                         + ": " + Slots.text(held));
+                bytes += Copying.ofSlots(report, group.id(), held);
             }
+        }
+        if (!lines.isEmpty()) {
+            lines.add(Copying.estimate(bytes));
+        }
+        return lines;
+    }
+
+    /** What {@link #cancel} would end, in one sentence for each order. */
+    public List<String> underWay() throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (ClusterMap.Group group : reports.get().map().groups()) {
+            state(group).orders().forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
+                    + slots.cardinality() + " slots that are to go to group " + target + ": " + Slots.text(slots)));
         }
         return lines;
     }

@@ -1,6 +1,7 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.raft.GroupStatus.Follower;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What a report says of who is up to date, as the leaders of the groups see it. Stateless. */
 public final class Standing {
-    /** Entries that may be on their way to a member that is up to date. */
-    private static final long LAG_MAX = 256;
-
     private Standing() {}
 
     /** Why a node must not stop now, null: it may. A node alone leaves nobody behind. */
@@ -48,7 +46,7 @@ public final class Standing {
     }
 
     /** Whether a node has everything that its groups have. */
-    static boolean isUpToDate(ClusterReport report, ClusterMap.Node node) {
+    public static boolean isUpToDate(ClusterReport report, ClusterMap.Node node) {
         return report.leads().stream()
                 .filter(lead -> lead.group().members().contains(node.id()))
                 .allMatch(lead -> fault(report, lead, node.id()) == null);
@@ -61,10 +59,14 @@ public final class Standing {
         if (lead.leader().id().equals(member)) {
             return null;
         }
+        if (report.answers().stream().anyMatch(answer -> answer.node().id().equals(member) && answer.report() != null
+                && answer.report().number("behind") != 0)) {
+            return name(report, member) + " is still applying its log";
+        }
         for (NodeReport follower : lead.report().list("followers")) {
             if (follower.text("id").equals(member) && follower.number("alive") != 0) {
                 long lag = follower.number("lag");
-                return lag <= LAG_MAX ? null
+                return lag <= Follower.LAG_MAX ? null
                         : name(report, member) + " is " + String.format(Locale.ROOT, "%,d", lag) + " entries behind";
             }
         }

@@ -176,12 +176,18 @@ public final class ServerCommands {
                     ScriptCommands.FULL, UserCommands.GETUSERS, elsewhere("group", -4, NOSCRIPT, NO_MULTI).of("server")
                             .doc("7.2.0", "that of the command", "Runs a command without keys in one group led here."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("7.2.0", "O(1)", "Lists the subcommands."),
+                    elsewhere("heat", 4, NOSCRIPT).of("server").internal()
+                            .doc("7.2.0", "O(N), N = slots", "Tells which slots of a group led here make its load."),
+                    SlotCommands.HELD, elsewhere("leads", 3, NOSCRIPT, LOADING, STALE).of("server").internal()
+                            .doc("7.2.0", "O(N), N = groups", "Tells which groups are led here, and where slots are."),
+                    elsewhere("level", 3, ADMIN, NOSCRIPT).of("server")
+                            .doc("7.2.0", "O(1)", "Lets this node write what the version before cannot read."),
                     FollowingCommands.HOLD, elsewhere("map", -2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
                     ScriptCommands.KEEP, StopLeaseCommand.LEASE, LoanCommands.LEND, LoanCommands.OUTCOME,
                     LoanCommands.PEEK, LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
                     MapCommand.SETGROUPS, MapCommand.SETMAP, LoanCommands.SETTLE, LoanCommands.SETTLED,
-                    LoanCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
+                    LoanCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN, SlotRunCommand.SLOTRUN,
                     SlotCommands.SLOTS, LookBackCommands.SLOW,
                     elsewhere("status", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Tells about this node and its groups."),

@@ -1,5 +1,6 @@
 package dev.balsa.node.command.server;
 
+import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.write;
 import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
@@ -23,8 +24,8 @@ import java.util.Map;
 /*
  * Slots go from group to group by entries of both logs, which SlotStates explains:
  *
- *     to both       BALSA SLOTS SHOW
- *     to the source BALSA SLOTS ORDER own target slots   BALSA SLOTS CANCEL
+ *     to both       BALSA SLOTS SHOW                     BALSA HELD
+ *     to the source BALSA SLOTS ORDER own target slots   BALSA SLOTS CANCEL [target slots]
  *                   BALSA SLOTS FENCE attempt target slots
  *                   BALSA SLOTS GIVEN attempt            BALSA SLOTS KEPT attempt
  *     to the target BALSA SLOTIN TAKE own source attempt turn slots
@@ -43,6 +44,8 @@ public final class SlotCommands {
     static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .internal()
             .doc("7.2.0", "O(N), N = keys", "Brings keys of slots that move to this group.");
+    static final Row HELD = read("held", 2, SlotCommands::held, NOSCRIPT, NO_MULTI).of("server").internal()
+            .doc("7.2.0", "O(1)", "Tells how many slots a group has, and how often that has changed.");
 
     private static final int ENTRY_WORDS = 4;
 
@@ -64,6 +67,10 @@ public final class SlotCommands {
             case "6ORDER" -> order(call);
             case "3CANCEL" -> {
                 slots.cancel();
+                call.reply().ok();
+            }
+            case "5CANCEL" -> {
+                slots.cancel((int) number(args, 3), Slots.parse(args.text(4)));
                 call.reply().ok();
             }
             case "4END" -> {
@@ -104,8 +111,24 @@ public final class SlotCommands {
             words.add(order.getKey().toString());
             words.add(Slots.text(order.getValue()));
         }
+        if (slots.isEnded()) {
+            words.add("ended");
+        }
         call.reply().array(words.size());
         words.forEach(call.reply()::bulk);
+    }
+
+    /** Those whose keys it shows, and its version; nothing as long as it has the slots that it was founded with. */
+    private static void held(Call call) {
+        SlotStates slots = call.keyspace().slots();
+        if (slots.version() == 0) {
+            call.reply().array(0);
+        } else {
+            SlotStates.Departure leaving = slots.departure();
+            call.reply().array(2);
+            call.reply().integer(slots.held().cardinality() + (leaving == null ? 0 : leaving.slots().cardinality()));
+            call.reply().integer(slots.version());
+        }
     }
 
     // -- the source -----------------------------------------------------------------------------------------------

@@ -140,7 +140,7 @@ public final class AddressSpace implements AutoCloseable {
             if (base.address() == -1L) {
                 throw new AddressSpaceException("The system refused to reserve " + bytes + " bytes of address space"
                         + " (mmap, errno " + (int) ERRNO.get(state, 0L) + "). Reserving takes no memory,"
-                        + " so look for a limit: `ulimit -v`, or vm.overcommit_memory=2."
+                        + " so look for a limit: `ulimit -v` or `-d`, or vm.overcommit_memory=2."
                         + " Or configure a smaller range.");
             }
             return base;

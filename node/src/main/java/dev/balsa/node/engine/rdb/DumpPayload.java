@@ -49,7 +49,17 @@ public final class DumpPayload {
 
     /** The payload of a stream without entries that has the consumer groups of this one. */
     public static byte[] dumpGroups(Stream stream) {
-        return payload(StreamFormat.CODE, out -> StreamFormat.writeWithoutEntries(stream, out));
+        int code = StreamFormat.wholeCode(stream);
+        return payload(code, out -> StreamFormat.writeWithoutEntries(stream, code, out));
+    }
+
+    /** As {@link #dump}, and with what Redis 7.0 could not read: when the consumers of a stream were active. */
+    public static byte[] dumpWhole(EntryView entry) {
+        if (entry.isLarge() && entry.large() instanceof Stream stream) {
+            int code = StreamFormat.wholeCode(stream);
+            return payload(code, out -> StreamFormat.write(stream, code, out));
+        }
+        return dump(entry);
     }
 
     private interface Body {

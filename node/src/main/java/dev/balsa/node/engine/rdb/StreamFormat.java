@@ -40,7 +40,12 @@ final class StreamFormat {
 
     // -- writing ------------------------------------------------------------------------------------------------
 
-    static void write(Stream stream, RdbOutput out) throws IOException {
+    /** The first type that has all there is to the stream. */
+    static int wholeCode(Stream stream) {
+        return form(stream) == null ? CODE : RdbFormat.TYPE_STREAM_3;
+    }
+
+    static void write(Stream stream, int code, RdbOutput out) throws IOException {
         IdMap nodes = stream.nodeIds();
         out.writeLength(nodes.size());
         for (long place = nodes.first(); place != IdMap.NONE; place = nodes.next(place)) {
@@ -54,28 +59,28 @@ final class StreamFormat {
         write(stream.first(), out);
         write(stream.maxDeleted(), out);
         out.writeLength(stream.entriesAdded());
-        writeGroups(stream, out);
+        writeGroups(stream, code, out);
     }
 
     /** Writes a stream without entries that has the groups of this one. */
-    static void writeWithoutEntries(Stream stream, RdbOutput out) throws IOException {
+    static void writeWithoutEntries(Stream stream, int code, RdbOutput out) throws IOException {
         out.writeLength(0);
         out.writeLength(0);
         write(StreamId.ZERO, out);
         write(StreamId.ZERO, out);
         write(StreamId.ZERO, out);
         out.writeLength(0);
-        writeGroups(stream, out);
+        writeGroups(stream, code, out);
     }
 
-    private static void writeGroups(Stream stream, RdbOutput out) throws IOException {
+    private static void writeGroups(Stream stream, int code, RdbOutput out) throws IOException {
         out.writeLength(stream.groups());
         for (int i = 0; i < stream.groups(); i++) {
-            write(stream.group(i), out);
+            write(stream.group(i), code, out);
         }
     }
 
-    private static void write(StreamGroup group, RdbOutput out) throws IOException {
+    private static void write(StreamGroup group, int code, RdbOutput out) throws IOException {
         out.writeString(group.name(), group.name().length);
         write(group.last(), out);
         out.writeLength(group.entriesRead());
@@ -91,6 +96,9 @@ final class StreamFormat {
             StreamConsumer consumer = group.consumer(i);
             out.writeString(consumer.name(), consumer.name().length);
             out.writeLong(consumer.seenMillis());
+            if (code == RdbFormat.TYPE_STREAM_3) {
+                out.writeLong(consumer.activeMillis());
+            }
             IdMap ids = consumer.pending();
             out.writeLength(ids.size());
             for (long place = ids.first(); place != IdMap.NONE; place = ids.next(place)) {

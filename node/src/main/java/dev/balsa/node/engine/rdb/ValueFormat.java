@@ -51,7 +51,7 @@ final class ValueFormat {
             case SET -> SetFormat.write(entry, out);
             case HASH -> HashFormat.write(entry, out);
             case ZSET -> SortedSetFormat.write(entry, out);
-            case STREAM -> StreamFormat.write((Stream) entry.large(), out);
+            case STREAM -> StreamFormat.write((Stream) entry.large(), StreamFormat.CODE, out);
         }
     }
 

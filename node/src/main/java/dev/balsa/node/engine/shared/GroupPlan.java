@@ -39,14 +39,14 @@ public record GroupPlan(long version, int wished, int next, SortedMap<Integer, L
         return new GroupPlan(version + 1, count, above(ids), founding, wishes);
     }
 
-    /** The one that follows, where so many more are founded by these nodes. */
-    public GroupPlan found(int count, Collection<Integer> ids, List<String> founders) {
+    /** The one that follows, where one more is founded by each of these lists of nodes. */
+    public GroupPlan found(Collection<Integer> ids, List<List<String>> founders) {
         TreeMap<Integer, List<String>> more = new TreeMap<>(founding);
-        int first = above(ids);
-        for (int id = first; id < first + count; id++) {
-            more.put(id, List.copyOf(founders));
+        int id = above(ids);
+        for (List<String> nodes : founders) {
+            more.put(id++, List.copyOf(nodes));
         }
-        return new GroupPlan(version + 1, wished, first + count, more, wishes);
+        return new GroupPlan(version + 1, wished, id, more, wishes);
     }
 
     /** The one that follows, where no group is being founded. */

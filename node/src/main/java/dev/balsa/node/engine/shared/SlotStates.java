@@ -216,6 +216,14 @@ public final class SlotStates {
         orders.clear();
     }
 
+    /** As {@link #cancel()}, for those of these slots that are ordered to that group. */
+    public void cancel(int target, BitSet slots) {
+        orders.computeIfPresent(target, (_, ordered) -> {
+            ordered.andNot(slots);
+            return ordered.isEmpty() ? null : ordered;
+        });
+    }
+
     // -- the source ---------------------------------------------------------------------------------------------
 
     /** Commands for these slots wait from now on; false if the group does not have them all. */

@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param drained ids of the nodes that are to lead nothing
  * @param leaders ids of nodes, by the groups that they are to lead
+ * @param chosen the same as the balance has chosen them, by their load
  * @param spread how many nodes have a replica of each group
  * @param balance what else leaders and replicas do
  */
-public record Wishes(SortedSet<String> drained, SortedMap<Integer, String> leaders, Spread spread, Balance balance) {
-    public static final Wishes NONE = new Wishes(new TreeSet<>(), new TreeMap<>(), Spread.ALL, Balance.ON);
+public record Wishes(SortedSet<String> drained, SortedMap<Integer, String> leaders, SortedMap<Integer, String> chosen,
+        Spread spread, Balance balance) {
+    public static final Wishes NONE =
+            new Wishes(new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), Spread.ALL, Balance.ON);
     private static final String DRAINED = "drained=";
     private static final String LEADER = "leader=";
+    private static final String CHOSEN = "chosen=";
     private static final String REPLICAS = "replicas=";
     private static final String BALANCE = "balance=";
 
@@ -46,41 +50,55 @@ public record Wishes(SortedSet<String> drained, SortedMap<Integer, String> leade
     public Wishes {
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
         leaders = Collections.unmodifiableSortedMap(new TreeMap<>(leaders));
+        chosen = Collections.unmodifiableSortedMap(new TreeMap<>(chosen));
     }
 
     /** The same where a node is to lead nothing, or may lead again. */
     public Wishes drain(String node, boolean is) {
         TreeSet<String> changed = new TreeSet<>(drained);
         boolean _ = is ? changed.add(node) : changed.remove(node);
-        return new Wishes(changed, leaders, spread, balance);
+        return new Wishes(changed, leaders, chosen, spread, balance);
     }
 
     /** The same where a node is to lead a group; null: whoever the cluster chooses. */
     public Wishes lead(int group, @Nullable String node) {
         TreeMap<Integer, String> changed = new TreeMap<>(leaders);
         String _ = node == null ? changed.remove(group) : changed.put(group, node);
-        return new Wishes(drained, changed, spread, balance);
+        return new Wishes(drained, changed, chosen, spread, balance);
+    }
+
+    /** The same where the balance has a node lead a group. */
+    public Wishes choose(int group, String node) {
+        TreeMap<Integer, String> changed = new TreeMap<>(chosen);
+        changed.put(group, node);
+        return new Wishes(drained, leaders, changed, spread, balance);
     }
 
     /** The same with replicas on more or fewer nodes. */
     public Wishes with(Spread other) {
-        return new Wishes(drained, leaders, other, balance);
+        return new Wishes(drained, leaders, chosen, other, balance);
     }
 
     /** The same with leaders and replicas that move, or do not. */
     public Wishes with(Balance other) {
-        return new Wishes(drained, leaders, spread, other);
+        return new Wishes(drained, leaders, chosen, spread, other);
     }
 
     /** The same without what is wished of nodes and groups that are gone. */
     public Wishes about(Collection<String> nodes, Collection<Integer> groups) {
         TreeSet<String> there = new TreeSet<>(drained);
         there.retainAll(nodes);
-        TreeMap<Integer, String> led = new TreeMap<>(leaders);
-        led.keySet().retainAll(groups);
-        led.values().retainAll(nodes);
         String whole = nodes.contains(spread.whole) ? spread.whole : "";
-        return new Wishes(there, led, new Spread(spread.replicas, whole), balance);
+        return new Wishes(there, about(leaders, nodes, groups), about(chosen, nodes, groups),
+                new Spread(spread.replicas, whole), balance);
+    }
+
+    private static SortedMap<Integer, String> about(SortedMap<Integer, String> all, Collection<String> nodes,
+            Collection<Integer> groups) {
+        TreeMap<Integer, String> left = new TreeMap<>(all);
+        left.keySet().retainAll(groups);
+        left.values().retainAll(nodes);
+        return left;
     }
 
     /** For people and programs; empty if nothing is wished. */
@@ -103,6 +121,7 @@ public record Wishes(SortedSet<String> drained, SortedMap<Integer, String> leade
         List<String> words = new ArrayList<>();
         drained.forEach(node -> words.add(DRAINED + node));
         leaders.forEach((group, node) -> words.add(LEADER + group + ":" + node));
+        chosen.forEach((group, node) -> words.add(CHOSEN + group + ":" + node));
         if (!spread.isAll()) {
             words.add(REPLICAS + spread.replicas + ":" + spread.whole);
         }
@@ -121,6 +140,9 @@ public record Wishes(SortedSet<String> drained, SortedMap<Integer, String> leade
         int colon = value.indexOf(':');
         if (word.startsWith(LEADER)) {
             return lead(Integer.parseInt(value.substring(0, colon)), value.substring(colon + 1));
+        }
+        if (word.startsWith(CHOSEN)) {
+            return choose(Integer.parseInt(value.substring(0, colon)), value.substring(colon + 1));
         }
         if (word.startsWith(BALANCE)) {
             return with(Balance.valueOf(value));

@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,7 @@ public final class NettyRpcClient implements RpcClient {
 
     private final SpareFollowers spares = new SpareFollowers();
     private volatile LongSupplier committed = () -> 0;
+    private volatile Candidacy candidacy = Candidacy.EAGER;
     private volatile @Nullable RaftRpc rpc;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile boolean closed;
@@ -69,6 +71,7 @@ public final class NettyRpcClient implements RpcClient {
         rpc().add(this);
         if (options instanceof RaftNodeOptions own) {
             committed = own.committed();
+            candidacy = own.candidacy();
         }
         if (options instanceof NodeOptions node && node.getInitialConf() != null) {
             node.getInitialConf().listPeers().forEach(peer -> rpc().warm(peer.getEndpoint()));
@@ -181,6 +184,9 @@ public final class NettyRpcClient implements RpcClient {
         }
         Peer peer = rpc().peer(endpoint);
         long now = System.nanoTime();
+        if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.stands(now)) {
+            throw new RemotingException("this member is still applying its log, and lets others stand first");
+        }
         InvokeCallback answer = callback;
         long gatherNanos = 0;
         if (request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {

@@ -1,6 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,14 +11,20 @@ import java.util.function.LongSupplier;
 final class RaftNodeOptions extends NodeOptions {
     private final RaftRpc rpc;
     private final LongSupplier committed;
+    private final BooleanSupplier behind;
 
-    RaftNodeOptions(RaftRpc rpc, LongSupplier committed) {
+    RaftNodeOptions(RaftRpc rpc, LongSupplier committed, BooleanSupplier behind) {
         this.rpc = rpc;
         this.committed = committed;
+        this.behind = behind;
     }
 
     LongSupplier committed() {
         return committed;
+    }
+
+    Candidacy candidacy() {
+        return new Candidacy(behind, Math.max(getElectionTimeoutMs(), getRaftOptions().getMaxElectionDelayMs()));
     }
 
     RaftRpc rpc() {

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -102,12 +103,15 @@ public final class RaftRpc implements AutoCloseable {
 
     /** Options for a Raft node of this process; all else in them is JRaft's default. */
     public NodeOptions nodeOptions() {
-        return nodeOptions(() -> 0);
+        return nodeOptions(() -> 0, () -> false);
     }
 
-    /** @param committed an index that the node has committed, without waiting: see {@link SpareFollowers} */
-    public NodeOptions nodeOptions(LongSupplier committed) {
-        return new RaftNodeOptions(this, committed);
+    /**
+     * @param committed an index that the node has committed, without waiting: see {@link SpareFollowers}
+     * @param behind whether it is still applying its log: see {@link Candidacy}
+     */
+    public NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
+        return new RaftNodeOptions(this, committed, behind);
     }
 
     /** Who answers the questions of leaders whether their term is still this process's. */

@@ -1,8 +1,12 @@
-package dev.balsa.node.replication;
+package dev.balsa.node.dump;
 
 import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.files.WholeFile;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.node.replication.Pace;
+import dev.balsa.node.replication.SavedState;
+import dev.balsa.node.replication.SnapshotFiles;
 import dev.balsa.raft.jraft.SavedSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,20 +1,18 @@
-package dev.balsa.node.mirror;
+package dev.balsa.node.replication;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.Onlooker;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Lets several follow what becomes of one group's data. Owned by the group's loop. */
 public final class GroupOnlookers {
-    private final HostedGroup group;
+    private final EntryRunner runner;
     private final List<Onlooker> all = new ArrayList<>();
 
-    GroupOnlookers(HostedGroup group) {
-        this.group = group;
+    GroupOnlookers(EntryRunner runner) {
+        this.runner = runner;
     }
 
     /** Nothing happens if it follows already. Between two entries. */
@@ -36,7 +34,7 @@ public final class GroupOnlookers {
         for (int i = 1; now != null && i < all.size(); i++) {
             now = new Both(now, all.get(i));
         }
-        group.onlooker(now);
+        runner.onlooker(now);
     }
 
     /** Each has the other run the command. */

@@ -1,4 +1,4 @@
-package dev.balsa.node.replication;
+package dev.balsa.node.dump;
 
 import java.util.ArrayList;
 import java.util.List;

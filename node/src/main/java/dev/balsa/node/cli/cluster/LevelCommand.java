@@ -1,0 +1,56 @@
+package dev.balsa.node.cli.cluster;
+
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Levels;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa cluster level}: confirms an upgrade. */
+@Command(
+        name = "level",
+        sortOptions = false,
+        description = "Confirms an upgrade: nodes may write what the version before cannot read. Until then each of"
+                + " them can go back to that version, and what is new in this one is refused.",
+        footer = {
+            "",
+            "This cannot be undone. All nodes must be up, and run a version that knows the level. A cluster that",
+            "this version has founded has its highest level, 2, from the start.",
+            "",
+            "Examples:",
+            "  balsa cluster level 2 --dry-run",
+            "  balsa cluster level 2 --addr db1:6379"
+        })
+final class LevelCommand extends Subcommand implements Callable<Integer> {
+    @Parameters(paramLabel = "N", description = "The level.")
+    private int level;
+
+    @Option(names = "--dry-run", description = "Only says whether it can be.")
+    private boolean dryRun;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Override
+    public Integer call() throws IOException {
+        Access access = cluster.access();
+        ClusterReport report = cluster.report(access);
+        Levels.requirePossible(report, level);
+        if (Levels.below(report, level).isEmpty()) {
+            say("nothing to do: all nodes are at level " + level);
+        } else if (dryRun) {
+            say("all nodes can have level " + level + "; the version before could not read their data afterwards");
+        } else {
+            Levels.raise(report, level, access);
+            say("all nodes are at level " + level + "; there is no way back to the version before but a dump");
+        }
+        return 0;
+    }
+}

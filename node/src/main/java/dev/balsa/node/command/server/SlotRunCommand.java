@@ -1,0 +1,114 @@
+package dev.balsa.node.command.server;
+
+import static dev.balsa.node.command.call.Row.write;
+import static dev.balsa.proto.command.CommandFlag.DENYOOM;
+import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
+import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.Row;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespArrays;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
+
+/**
+ * BALSA SLOTRUN source attempt piece [database time size command] ...: a piece of slots that are coming, as commands
+ * that build a large value or change it. Each runs at the source's time, and must leave a value of that size; if one
+ * does not, the attempt is void. Stateless.
+ */
+public final class SlotRunCommand {
+    /** In the place of a size: it is not known. */
+    public static final long ANY_SIZE = -1;
+
+    static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
+            .internal()
+            .doc("7.2.0", "that of the commands", "Brings large values of slots that move to this group.");
+
+    private static final int HEAD_WORDS = 5;
+    private static final int COMMAND_WORDS = 4;
+    /** Nobody reads their replies. */
+    private static final int REPLY_MAX_BYTES = 1 << 16;
+
+    private SlotRunCommand() {}
+
+    /** Elements of a large value, bytes of a string; {@link #ANY_SIZE} of what is packed. */
+    public static long size(Database database, int ref) {
+        EntryView entry = database.entry(ref);
+        if (entry.isLarge()) {
+            return entry.large().size();
+        }
+        return entry.type() == ValueType.STRING && !entry.isInteger() ? entry.valueLength() : ANY_SIZE;
+    }
+
+    private static void slotRun(Call call) {
+        Args args = call.args();
+        if ((args.count() - HEAD_WORDS) % COMMAND_WORDS != 0) {
+            call.reply().error(CommandError.SYNTAX);
+            return;
+        }
+        SlotStates slots = call.keyspace().slots();
+        int source = (int) args.number(2);
+        long attempt = args.number(3);
+        int piece = (int) args.number(4);
+        boolean whole = false;
+        try {
+            whole = !slots.takes(source, attempt, piece) || runAll(call);
+        } finally {
+            if (!whole) {
+                var _ = slots.refuse(source, attempt);
+            }
+        }
+        call.reply().integer(slots.has(source, attempt, piece) ? 1 : 0);
+    }
+
+    private static boolean runAll(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        BitSet coming = keyspace.slots().coming();
+        Call inner = new Call(keyspace, new Args(), new RespWriter(256), call.context());
+        long now = keyspace.logMillis();
+        boolean fits = true;
+        try {
+            for (int i = HEAD_WORDS; fits && i < args.count(); i += COMMAND_WORDS) {
+                long database = args.number(i);
+                keyspace.time(args.number(i + 1), args.number(i + 1));
+                int from = args.offset(i + 3);
+                fits = database >= 0 && database < keyspace.databases()
+                        && RespArrays.decode(args.array(), from, from + args.length(i + 3), inner.args()) > 0
+                        && run(inner.next((int) database, call.seed()), coming, args.number(i + 2));
+            }
+        } finally {
+            keyspace.time(now, now);
+        }
+        return fits;
+    }
+
+    private static boolean run(Call call, BitSet coming, long size) {
+        Args args = call.args();
+        Command command = call.context().commands().find(args);
+        int[] key = {0};
+        if (command == null || !command.spec().accepts(args.count())
+                || SpecTable.keys(command.spec(), args, i -> key[0] = i) <= 0
+                || !coming.get(Slots.slot(args, key[0]))) {
+            return false;
+        }
+        call.reply().reset();
+        call.reply().limit(REPLY_MAX_BYTES);
+        command.body().run(call);
+        if (size < 0) {
+            return true;
+        }
+        int ref = call.peek(key[0]);
+        return ref != Keyspace.MISSING && (size(call.db(), ref) == size || size(call.db(), ref) == ANY_SIZE);
+    }
+}

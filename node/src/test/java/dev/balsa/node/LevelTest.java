@@ -1,0 +1,90 @@
+package dev.balsa.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.cli.LocalNode;
+import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.files.ReleasedDirectory;
+import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.raft.segment.LogRecord;
+import dev.balsa.raft.segment.RecordType;
+import dev.balsa.raft.segment.SegmentLogReader;
+import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RawClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A directory of the first version stays one that it can read, until the level is raised. */
+class LevelTest {
+    /** The only flag of entries that the first version knows. */
+    private static final int FIRST_FLAGS = 1;
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    private final String[] ports = {"--port", "" + Ports.free(), "--cluster-port", "" + Ports.free(), "--raft-port",
+        "" + Ports.free()};
+
+    @Test
+    void nothing_new_is_written_until_the_level_is_raised() throws Exception {
+        ReleasedDirectory.oneGroup(directory);
+        for (int start = 0; start < 2; start++) {
+            LocalNode node = startAndWrite();
+            assertThat(Tool.at(node.port(), "status")).contains("level: the cluster is at level 1");
+            assertThat(Tool.at(node.port(), "cluster", "groups", "2")).contains("First: balsa cluster level 2");
+            assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("there are the levels 1 to 2, not 3");
+            assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run")).contains("can have level 2");
+            node.stop();
+            assertThat(flags() & ~FIRST_FLAGS).isZero();
+        }
+        LocalNode node = startAndWrite();
+        assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("all nodes are at level 2");
+        assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
+        assertThat(Tool.at(node.port(), "cluster", "level", "1")).contains("levels only rise");
+        assertThat(Tool.at(node.port(), "cluster", "groups", "2", "--wait", "60")).contains("done");
+        node.stop();
+        node = startAndWrite();
+        assertThat(Tool.at(node.port(), "status")).doesNotContain("level");
+        node.stop();
+        assertThat(flags() & ~FIRST_FLAGS).isNotZero();
+    }
+
+    @Test
+    void a_new_directory_has_the_newest_level_and_one_of_a_later_version_is_refused() throws Exception {
+        LocalNode node = startAndWrite();
+        assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
+        node.stop();
+        Files.writeString(directory.resolve("level"), "3\r\n");
+        assertThatThrownBy(() -> NodeLevel.of(directory)).hasMessageContaining("start the version that has raised it");
+    }
+
+    private LocalNode startAndWrite() throws IOException {
+        LocalNode node = LocalNode.start(directory, ports);
+        try (RawClient client = RawClient.connect(node.port())) {
+            client.socket().setSoTimeout(60_000);
+            await().atMost(Duration.ofMinutes(1)).until(() -> client.call("DBSIZE").startsWith(":"));
+            client.send("SET", "long", "x".repeat(3 << 20));
+            assertThat(client.reply()).isEqualTo("+OK");
+            assertThat(client.call("EVAL redis.call('INCR',KEYS[1]) 1 starts")).isEqualTo("$-1");
+        }
+        return node;
+    }
+
+    /** Of all entries in the log of the first group. */
+    private int flags() throws IOException {
+        int flags = 0;
+        try (SegmentLogReader log = SegmentLogReader.open(directory.resolve("g0/log"))) {
+            for (LogRecord record = log.next(); record != null; record = log.next()) {
+                flags |= record.type() == RecordType.DATA ? record.payload()[EntryHeader.FLAGS_AT] : 0;
+            }
+        }
+        return flags;
+    }
+}

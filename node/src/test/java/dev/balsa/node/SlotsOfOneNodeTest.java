@@ -1,0 +1,137 @@
+package dev.balsa.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.cli.LocalNode;
+import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RawClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Slots move between the two groups of a node. The keys a, b and c are in the slots 15495, 3300 and 7365. */
+class SlotsOfOneNodeTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** Some milliseconds of a core in the slot of its key. */
+    private static final String WORK = "local n = 0 for i = 1, 3e5 do n = n + i % 7 end return 1";
+
+    @TempDir(cleanup = CleanupMode.NEVER)
+    Path directory;
+
+    private final String[] options = {"--groups", "2", "--port", "" + Ports.free(), "--cluster-port", "" + Ports.free(),
+        "--raft-port", "" + Ports.free()};
+    private LocalNode node;
+    private RawClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = LocalNode.start(directory, options);
+        client = RawClient.connect(node.port());
+        client.socket().setSoTimeout(60_000);
+        await().atMost(PATIENCE).until(() -> client.call("DBSIZE").startsWith(":"));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        node.stop();
+    }
+
+    private String tool(String... words) {
+        return Tool.at(node.port(), words);
+    }
+
+    @Test
+    void a_log_is_applied_again_with_the_slots_that_its_group_had_then(
+            @TempDir(cleanup = CleanupMode.NEVER) Path killed) throws Exception {
+        assertThat(client.call("EVAL redis.call('SET',KEYS[1],1);redis.call('SET',KEYS[2],2) 2 b c")).isEqualTo("$-1");
+        // It names a key of the other group without saying so, and ends there.
+        assertThat(client.call("EVAL redis.call('SET','a',1);redis.call('SET',KEYS[1],3) 1 {c}not"))
+                .contains("non local");
+        assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are on their way");
+        assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are on their way");
+        // As after a kill: a node that is stopped writes snapshots.
+        await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, killed.resolve("data").resolve(directory.relativize(file)));
+            }
+        }
+        stop();
+        directory = killed.resolve("data");
+        start();
+        assertThat(client.call("MGET a b c {c}not")).isEqualTo("*4 $-1 $1 1 $1 2 $-1");
+    }
+
+    @Test
+    void commands_on_all_keys_meet_each_of_them_once_while_they_move() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i < 100; i++) {
+                client.send("SET", "key:" + i, "1");
+            }
+            assertThat(client.replies(100)).containsOnly("+OK");
+            // The second time one group has all slots, and the other gets its first.
+            String target = Integer.toString(round);
+            CompletableFuture<String> move = CompletableFuture.supplyAsync(
+                    () -> tool("cluster", "move", "0-16383", "--to", target, "--wait", "60"));
+            while (!move.isDone()) {
+                assertThat(client.call("DBSIZE")).isEqualTo(":100");
+                assertThat(client.call("KEYS *")).startsWith("*100 ");
+            }
+            assertThat(move.get()).contains("on their way");
+            assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+            assertThat(client.call("DBSIZE")).isEqualTo(":0");
+        }
+    }
+
+    @Test
+    void a_large_value_moves_while_it_changes_and_status_says_so() throws Exception {
+        client.send("EVAL", "for i = 1, 6e4 do redis.call('SADD', KEYS[1], 'member:' .. i) end", "1", "b");
+        assertThat(client.reply()).isEqualTo("$-1");
+        assertThat(client.call("CONFIG SET move-bytes-per-second-max 300kb")).isEqualTo("+OK");
+        assertThat(tool("cluster", "move", "3300", "--to", "1")).contains("1 slots are on their way");
+        await().atMost(PATIENCE)
+                .until(() -> tool("status").contains("moving: group 0: 1 slots are on their way to group 1"));
+        int changes = 0;
+        long until = System.nanoTime() + PATIENCE.toNanos();
+        while (client.call("BALSA STATUS").contains("on their way") && System.nanoTime() < until) {
+            assertThat(client.call("SPOP b")).startsWith("$");
+            assertThat(client.call("SADD b new:" + changes + " also:" + changes++)).isEqualTo(":2");
+        }
+        assertThat(changes).isPositive();
+        assertThat(tool("status")).doesNotContain("moving");
+        assertThat(tool("cluster", "move", "3300", "--to", "1", "--dry-run")).contains("group 1 has them");
+        assertThat(client.call("SCARD b")).isEqualTo(":" + (60_000 + changes));
+    }
+
+    @Test
+    void a_busy_group_gives_slots_away_and_a_hot_key_is_named() throws IOException {
+        assertThat(client.call("CONFIG SET balance-after-seconds 2")).isEqualTo("+OK");
+        workUntil(List.of("b"), "slot 3300 makes 100 % of that, as with the key b: it would be as hot anywhere");
+        workUntil(List.of("b", "c", "f", "g", "j", "k"), "slots are moving", "of its slots go to group 1");
+    }
+
+    /** Keeps the first group as busy as the machine lets it be, until the balance says one of these. */
+    private void workUntil(List<String> keys, String... said) throws IOException {
+        long until = System.nanoTime() + PATIENCE.toNanos();
+        String status = "";
+        while (List.of(said).stream().noneMatch(status::contains)) {
+            assertThat(System.nanoTime()).as(status).isLessThan(until);
+            for (int i = 0; i < 60; i++) {
+                client.send("EVAL", WORK, "1", keys.get(i % keys.size()));
+            }
+            assertThat(client.replies(60)).containsOnly(":1");
+            status = client.call("BALSA STATUS");
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.balsa.node;
+
+import dev.balsa.node.cli.Balsa;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.stream.Stream;
+
+/** The command line, in this process. */
+final class Tool {
+    private Tool() {}
+
+    /** Runs a command for the server at a port of this machine; returns what it has printed. */
+    static String at(int port, String... words) {
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        int _ = Balsa.commandLine().setOut(out).setErr(out).execute(
+                Stream.concat(Stream.of(words), Stream.of("--addr", "127.0.0.1:" + port)).toArray(String[]::new));
+        return said.toString();
+    }
+}

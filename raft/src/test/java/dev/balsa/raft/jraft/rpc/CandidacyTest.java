@@ -1,0 +1,24 @@
+package dev.balsa.raft.jraft.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class CandidacyTest {
+    private boolean behind = true;
+    private final Candidacy candidacy = new Candidacy(() -> behind, 100);
+
+    private boolean stands(long millis) {
+        return candidacy.stands(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    @Test
+    void who_is_behind_stands_after_three_timeouts_of_each_election_and_others_at_once() {
+        assertThat(LongStream.of(0, 120, 240, 360, 480, 5_000, 5_150, 5_300).mapToObj(this::stands))
+                .containsExactly(false, false, false, true, true, false, false, true);
+        behind = false;
+        assertThat(stands(10_000)).isTrue();
+    }
+}
