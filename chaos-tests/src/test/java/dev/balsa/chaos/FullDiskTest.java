@@ -94,12 +94,20 @@ class FullDiskTest {
     void full_followers_make_the_leader_refuse_writes_until_there_is_room() throws Exception {
         int leader = Until.oneLeads(cluster).number();
         refusesWhileFull(List.of(cluster.node(leader % 3 + 1), cluster.node((leader + 1) % 3 + 1)));
+        goesOnWithRoom();
     }
 
     @Test
     void a_full_majority_with_the_leader_refuses_writes_until_there_is_room() throws Exception {
         int leader = Until.oneLeads(cluster).number();
         refusesWhileFull(List.of(cluster.node(leader), cluster.node(leader % 3 + 1)));
+        // Those that are left need a vote that is written to a full disk.
+        NodeProcess last = Until.oneLeads(cluster);
+        last.pause();
+        NodeProcess other = cluster.node(last.number() % 3 + 1);
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
+        last.resume();
+        goesOnWithRoom();
     }
 
     private void refusesWhileFull(List<NodeProcess> full) throws IOException {
@@ -114,6 +122,9 @@ class FullDiskTest {
             // the leader may be handing over: then a node says for a moment that it knows none
             await().atMost(PATIENCE).untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
         }
+    }
+
+    private void goesOnWithRoom() throws IOException {
         for (SmallDisk disk : disks) {
             disk.free();
         }

@@ -27,7 +27,7 @@ class GroupsComeAndGoTest {
             writes.start();
             Until.acknowledged(writes, 500);
             assertThat(Cli.balsa("cluster", "groups", "0", "--addr", cluster.node(1).ports().clusterAddress()))
-                    .contains("a cluster has 1 to 64 groups, not 0");
+                    .contains("a cluster has 1 to 1024 groups, not 0");
             for (int count : new int[] {3, 2}) {
                 groups(cluster, count, 0);
                 // Whoever leads the first group was about to do it.

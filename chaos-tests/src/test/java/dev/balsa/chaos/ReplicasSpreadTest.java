@@ -33,7 +33,6 @@ class ReplicasSpreadTest {
             NodeProcess next = cluster.addNode(cluster.node(1));
             next.start();
             Until.allServe(cluster);
-            assertThat(next.ports().ask(("CONFIG SET " + REPLACED_SOON).split(" ", -1))).isEqualTo("+OK");
             // It gets its share, and others lose theirs; the first group is everywhere.
             await().atMost(PATIENCE).until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
                     && TestCluster.applied(next).size() > 1);

@@ -1,13 +1,15 @@
 package dev.balsa.chaos.bug;
 
 import java.io.File;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Has a process stand still at a step of a command over several groups, so that a fault can hit it right there. The
- * harness lays a file named after the step; the first process that comes by renames it to its own id, and waits until
- * the file is gone.
+ * Has a process stand still at a step of a move or of a command over several groups, so that a fault can hit right
+ * there. The harness lays a file named after the step; the first process that comes by renames it to its own id, and
+ * waits until the file is gone.
  */
 public final class Tripwire {
     /** The name of the agent that has nodes and proxies look for such files. */
@@ -18,6 +20,7 @@ public final class Tripwire {
     public static final String HIT = "hit-";
     private static final String FRONT = "dev/balsa/proxy/route/BorrowedKeys";
     private static final String GROUP = "dev/balsa/node/command/server/LoanCommands";
+    private static final String MOVING = "dev/balsa/node/moving/";
 
     /** Where a process can be stopped: at the beginning of a method. */
     public enum Step {
@@ -25,7 +28,19 @@ public final class Tripwire {
         FRONT_BEFORE_SETTLE(FRONT, "settle"),
         HOME_AT_SETTLE(GROUP, "settle"),
         FRONT_BEFORE_RETURN(FRONT, "done"),
-        LENDER_AT_RETURN(GROUP, "giveBack");
+        LENDER_AT_RETURN(GROUP, "giveBack"),
+        BEFORE_TAKE(MOVING + "SlotStep", "begin"),
+        BEFORE_PUT(MOVING + "SlotStep", "copy"),
+        BEFORE_CHANGES(MOVING + "SlotStep", "catchUp"),
+        BEFORE_FENCE(MOVING + "SlotStep", "fence"),
+        BEFORE_OWN(MOVING + "SlotStep", "handOver"),
+        BEFORE_GIVEN(MOVING + "SlotSender", "end"),
+        BEFORE_MAP(MOVING + "Groups", "follow");
+
+        /** Those of a command over several groups. */
+        public static final List<Step> OF_LOANS = List.copyOf(EnumSet.range(LENDER_AT_LEND, LENDER_AT_RETURN));
+        /** Those of slots that move. */
+        public static final List<Step> OF_MOVES = List.copyOf(EnumSet.range(BEFORE_TAKE, BEFORE_MAP));
 
         final String type;
         final String method;

@@ -34,6 +34,7 @@ final class ChildProcess implements Machine {
     private final List<String> jvmOptions = new ArrayList<>();
     private final List<Ended> ended = new ArrayList<>();
     private @Nullable Process process;
+    private @Nullable Path launcher;
     /** Id of the one that was told to end; written before it is told. */
     private volatile long told;
 
@@ -53,6 +54,11 @@ final class ChildProcess implements Machine {
         jvmOptions.addAll(options);
     }
 
+    /** Of another version; null: this one. */
+    void launcher(@Nullable Path other) {
+        launcher = other;
+    }
+
     /** What its environment has besides this process's, from its next start on. */
     void environment(Map<String, String> variables) {
         environment.putAll(variables);
@@ -61,7 +67,7 @@ final class ChildProcess implements Machine {
     @Override
     public void start() throws IOException {
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(JavaCommand.balsa(jvmOptions));
+        command.addAll(launcher == null ? JavaCommand.balsa(jvmOptions) : List.of(launcher.toString()));
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);

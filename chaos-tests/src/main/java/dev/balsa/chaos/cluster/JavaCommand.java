@@ -58,6 +58,10 @@ public final class JavaCommand {
         }
         // Several nodes share a small machine: less heap than the launcher gives (later flags win).
         command.addAll(List.of("-Xms64m", "-Xmx192m", "-Xmn48m"));
+        String more = System.getenv().getOrDefault("BALSA_JAVA_OPTS", "");
+        if (!more.isBlank()) {
+            command.addAll(List.of(more.strip().split("\\s+")));
+        }
         return command;
     }
 }

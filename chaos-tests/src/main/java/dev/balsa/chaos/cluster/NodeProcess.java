@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One node: a process of this machine, or one elsewhere that a script rules. Owned by the test's thread. */
 public final class NodeProcess {
@@ -71,6 +72,11 @@ public final class NodeProcess {
         return ports;
     }
 
+    /** Whether that is the address of its cluster port. */
+    public boolean isAt(String clusterAddress) {
+        return ports.clusterAddress().equals(clusterAddress);
+    }
+
     /** What it printed. */
     public Path log() {
         return log;
@@ -98,6 +104,11 @@ public final class NodeProcess {
     /** What its JVM is started with besides the usual, from its next start on. */
     public void jvmOptions(List<String> options) {
         child().jvmOptions(options);
+    }
+
+    /** The {@code balsa} of another version that it runs from its next start on; null: this version. */
+    public void launcher(@Nullable Path other) {
+        child().launcher(other);
     }
 
     /** What its environment has besides this process's, from its next start on. */

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,11 +24,48 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
     private final Path directory;
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final boolean namespaces;
+    private final List<String> directives;
+    private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
+    /** By their numbers, with those that were taken out. */
+    private final List<NodeProcess> ever = new CopyOnWriteArrayList<>();
+    private final List<String> jvmOptions = new ArrayList<>();
     private final List<ProxyProcess> proxies = new ArrayList<>();
 
-    private TestCluster(Path directory) {
+    private TestCluster(Path directory, boolean namespaces, List<String> directives) {
         this.directory = directory;
+        this.namespaces = namespaces;
+        this.directives = directives;
+    }
+
+    private NodeProcess.Ports ports(int number) throws IOException {
+        if (namespaces) {
+            return new NodeProcess.Ports(Namespaces.address(number), 6379, 6479, 16379);
+        }
+        String host = "127.0.1." + number;
+        int[] free = freePorts(host, 3);
+        return new NodeProcess.Ports(host, free[0], free[1], free[2]);
+    }
+
+    private NodeProcess add(NodeProcess node) {
+        nodes.add(node);
+        ever.add(node);
+        return node;
+    }
+
+    /** @param lines of its configuration beside those that all have */
+    private NodeProcess add(NodeProcess.Ports own, List<String> lines) throws IOException {
+        int number = ever.size() + 1;
+        Path home = Files.createDirectories(directory.resolve("node" + number)).toAbsolutePath();
+        Path config = home.resolve("node.conf");
+        Files.write(config, Stream.of(List.of("node-id " + id(number), "bind " + own.host(), "port " + own.plain(),
+                "cluster-port " + own.cluster(), "raft-port " + own.raft(), "dir " + home), lines, directives)
+                .flatMap(List::stream).toList());
+        Path log = directory.resolve("node" + number + ".log");
+        ChildProcess process = new ChildProcess(List.of("node", config.toString()), log,
+                namespaces ? Namespaces.prefix(number) : List.of());
+        process.jvmOptions(jvmOptions);
+        return add(new NodeProcess(number, home, log, own, process));
     }
 
     /**
@@ -37,36 +75,26 @@ public final class TestCluster implements AutoCloseable {
      * @param directives further lines for every node's configuration
      */
     public static TestCluster create(Path directory, int nodeCount, int groupCount, String... directives) throws IOException {
-        List<NodeProcess.Ports> ports = new ArrayList<>();
-        for (int i = 1; i <= nodeCount; i++) {
-            String host = "127.0.1." + i;
-            int[] free = freePorts(host, 3);
-            ports.add(new NodeProcess.Ports(host, free[0], free[1], free[2]));
-        }
-        return create(directory, ports, groupCount, false, directives);
+        return create(new TestCluster(directory, false, List.of(directives)), nodeCount, groupCount);
     }
 
     /** As {@link #create}, each node in a network namespace of its own ({@link Namespaces}, made before). */
     public static TestCluster createInNamespaces(Path directory, int nodeCount, int groupCount, String... directives)
             throws IOException {
-        List<NodeProcess.Ports> ports = new ArrayList<>();
-        for (int i = 1; i <= nodeCount; i++) {
-            ports.add(new NodeProcess.Ports(Namespaces.address(i), 6379, 6479, 16379));
-        }
-        return create(directory, ports, groupCount, true, directives);
+        return create(new TestCluster(directory, true, List.of(directives)), nodeCount, groupCount);
     }
 
-    private static TestCluster create(
-            Path directory, List<NodeProcess.Ports> ports, int groupCount, boolean namespaces, String... directives)
-            throws IOException {
-        TestCluster cluster = new TestCluster(directory);
-        for (int i = 1; i <= ports.size(); i++) {
-            Path home = Files.createDirectories(directory.resolve("node" + i)).toAbsolutePath();
-            Path config = home.resolve("node.conf");
-            Files.write(config, configuration(i, ports, home, groupCount, directives));
-            Path log = directory.resolve("node" + i + ".log");
-            cluster.nodes.add(new NodeProcess(i, home, log, ports.get(i - 1), new ChildProcess(
-                    List.of("node", config.toString()), log, namespaces ? Namespaces.prefix(i) : List.of())));
+    private static TestCluster create(TestCluster cluster, int nodeCount, int groupCount) throws IOException {
+        List<NodeProcess.Ports> all = new ArrayList<>();
+        List<String> lines = new ArrayList<>(List.of("groups " + groupCount));
+        for (int i = 1; i <= nodeCount; i++) {
+            NodeProcess.Ports own = cluster.ports(i);
+            all.add(own);
+            lines.add("cluster-node " + id(i) + " " + own.host() + " " + own.plain() + " " + own.cluster() + " "
+                    + own.raft());
+        }
+        for (NodeProcess.Ports own : all) {
+            NodeProcess _ = cluster.add(own, lines);
         }
         return cluster;
     }
@@ -77,20 +105,20 @@ public final class TestCluster implements AutoCloseable {
      * @param asked who is there and tells it who else is
      */
     public NodeProcess addNode(NodeProcess asked) throws IOException {
-        int number = nodes.size() + 1;
-        String host = "127.0.1." + number;
-        int[] free = freePorts(host, 3);
-        NodeProcess.Ports own = new NodeProcess.Ports(host, free[0], free[1], free[2]);
-        Path home = Files.createDirectories(directory.resolve("node" + number)).toAbsolutePath();
-        Path config = home.resolve("node.conf");
-        Files.write(config, List.of("node-id " + id(number), "bind " + host, "port " + own.plain(),
-                "cluster-port " + own.cluster(), "raft-port " + own.raft(), "dir " + home,
-                "join " + asked.ports().clusterAddress()));
-        Path log = directory.resolve("node" + number + ".log");
-        NodeProcess added = new NodeProcess(number, home, log, own,
-                new ChildProcess(List.of("node", config.toString()), log, List.of()));
-        nodes.add(added);
-        return added;
+        return add(ports(ever.size() + 1), List.of("join " + asked.ports().clusterAddress()));
+    }
+
+    /** A node is about to be taken out: it may end, and is not started again. */
+    public void retire(NodeProcess node) {
+        nodes.remove(node);
+        node.mayHaveEnded();
+    }
+
+    /** What the JVMs of all nodes and proxies are started with besides the usual, and of nodes that are added. */
+    public void jvmOptions(List<String> options) {
+        jvmOptions.addAll(options);
+        nodes.forEach(node -> node.jvmOptions(options));
+        proxies.forEach(proxy -> proxy.jvmOptions(options));
     }
 
     /**
@@ -99,10 +127,10 @@ public final class TestCluster implements AutoCloseable {
      * @param directory for what this side keeps
      */
     public static TestCluster given(Path directory, List<NodeProcess.Ports> ports, ControlScript script) {
-        TestCluster cluster = new TestCluster(directory);
+        TestCluster cluster = new TestCluster(directory, false, List.of());
         for (int i = 1; i <= ports.size(); i++) {
-            cluster.nodes.add(new NodeProcess(i, directory.resolve("node" + i), directory.resolve("node" + i + ".log"),
-                    ports.get(i - 1), new ScriptedMachine(script, i)));
+            NodeProcess _ = cluster.add(new NodeProcess(i, directory.resolve("node" + i),
+                    directory.resolve("node" + i + ".log"), ports.get(i - 1), new ScriptedMachine(script, i)));
         }
         return cluster;
     }
@@ -124,33 +152,15 @@ public final class TestCluster implements AutoCloseable {
         lines.addAll(List.of("bind " + host, "port " + port, "seeds " + String.join(" ", nodes.stream()
                 .map(node -> node.ports().clusterAddress()).toList())));
         Files.write(config, lines);
-        ProxyProcess proxy = new ProxyProcess(new InetSocketAddress(host, port), new ChildProcess(
-                List.of("proxy", config.toString()), directory.resolve("proxy.log"), List.of()));
+        Path log = directory.resolve("proxy.log");
+        ProxyProcess proxy = new ProxyProcess(new InetSocketAddress(host, port), log,
+                new ChildProcess(List.of("proxy", config.toString()), log, List.of()));
         proxies.add(proxy);
         return proxy;
     }
 
     public List<ProxyProcess> proxies() {
         return proxies;
-    }
-
-    private static List<String> configuration(
-            int number, List<NodeProcess.Ports> all, Path home, int groupCount, String[] directives) {
-        NodeProcess.Ports own = all.get(number - 1);
-        List<String> lines = new ArrayList<>();
-        lines.add("node-id " + id(number));
-        lines.add("bind " + own.host());
-        lines.add("port " + own.plain());
-        lines.add("cluster-port " + own.cluster());
-        lines.add("raft-port " + own.raft());
-        lines.add("dir " + home.toAbsolutePath());
-        lines.add("groups " + groupCount);
-        for (int i = 1; i <= all.size(); i++) {
-            NodeProcess.Ports peer = all.get(i - 1);
-            lines.add("cluster-node " + id(i) + " " + peer.host() + " " + peer.plain() + " " + peer.cluster() + " " + peer.raft());
-        }
-        lines.addAll(List.of(directives));
-        return lines;
     }
 
     private static String id(int number) {
@@ -173,9 +183,14 @@ public final class TestCluster implements AutoCloseable {
         return nodes;
     }
 
+    /** With those that were taken out. */
+    public List<NodeProcess> nodesEver() {
+        return ever;
+    }
+
     /** Node <i>number</i>, from 1 on. */
     public NodeProcess node(int number) {
-        return nodes.get(number - 1);
+        return ever.get(number - 1);
     }
 
     public void startAll() throws IOException {
@@ -266,7 +281,7 @@ public final class TestCluster implements AutoCloseable {
     /** Kills what still runs, unless it was {@link #given}, and removes the directory. */
     @Override
     public void close() throws IOException {
-        for (NodeProcess node : nodes) {
+        for (NodeProcess node : ever) {
             if (node.isHere() && node.isAlive()) {
                 node.kill();
             }

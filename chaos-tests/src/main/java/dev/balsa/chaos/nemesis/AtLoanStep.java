@@ -3,11 +3,8 @@ package dev.balsa.chaos.nemesis;
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.cluster.NodeProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /** Kills, or holds up, the process that is the first to come to a step of a command over several groups. */
 final class AtLoanStep implements Breakage {
@@ -22,17 +19,13 @@ final class AtLoanStep implements Breakage {
 
     @Override
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {
-        Tripwire.Step[] steps = Tripwire.Step.values();
-        Tripwire.Step step = steps[++turn % steps.length];
-        Path laid = Files.createFile(arena.tripwires().resolve(step.name()));
-        for (int i = 0; i < LOOKS && Files.exists(laid); i++) {
-            arena.rest();
-        }
-        if (Files.deleteIfExists(laid)) {
+        Tripwire.Step step = Tripwire.Step.OF_LOANS.get(++turn % Tripwire.Step.OF_LOANS.size());
+        Wires wires = new Wires(arena);
+        wires.lay(step);
+        List<NodeProcess> nodes = wires.await(step, LOOKS);
+        if (nodes == null) {
             return "nobody came to " + step;
         }
-        List<NodeProcess> nodes = arena.alive().stream()
-                .filter(node -> Files.exists(arena.tripwires().resolve(Tripwire.HIT + node.pid()))).toList();
         if (nodes.isEmpty()) {
             return (kills ? new KilledProxy().inject(arena, random) : "proxy") + ", " + step;
         }
@@ -48,11 +41,7 @@ final class AtLoanStep implements Breakage {
 
     @Override
     public void heal(Arena arena) throws IOException, InterruptedException {
-        try (Stream<Path> hits = Files.list(arena.tripwires())) {
-            for (Path hit : hits.toList()) {
-                Files.delete(hit);
-            }
-        }
+        new Wires(arena).release();
         new Pause().heal(arena);
         arena.startAll();
     }

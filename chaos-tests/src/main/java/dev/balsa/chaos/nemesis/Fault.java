@@ -27,7 +27,7 @@ public record Fault(String name, String does, Need need, Breakage breakage) {
 
     /** Whether processes have to stop at steps for it. */
     public boolean needsTripwires() {
-        return need == Need.TRIPWIRES;
+        return need == Need.TRIPWIRES || need == Need.TRIPWIRES_AND_NETWORK;
     }
 
     /** Breaks something. @return what exactly, for the history */

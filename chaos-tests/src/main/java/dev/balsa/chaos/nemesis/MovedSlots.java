@@ -1,11 +1,9 @@
 package dev.balsa.chaos.nemesis;
 
 import dev.balsa.chaos.cluster.NodeProcess;
-import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.node.cli.Balsa;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.util.List;
 import java.util.Random;
 
 /** Orders a range of slots to another group. They move on while the next faults come. */
@@ -15,13 +13,16 @@ final class MovedSlots implements Breakage {
         NodeProcess asked = arena.leader(random);
         int first = random.nextInt(Slots.COUNT);
         String slots = first + "-" + Math.min(Slots.COUNT - 1, first + 1 + random.nextInt(Slots.COUNT / 3));
-        int group = random.nextInt(Math.max(1, TestCluster.applied(asked).size()));
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
-        // A cluster that another fault has hit may refuse.
-        int _ = Balsa.commandLine().setOut(out).setErr(out).execute("cluster", "move", slots, "--to",
-                Integer.toString(group), "--addr", asked.ports().clusterAddress());
-        return slots + ": " + said.toString().strip();
+        try {
+            ClusterMap map = Operator.report(asked).map();
+            List<ClusterMap.Group> others =
+                    map.groups().stream().filter(group -> !group.equals(map.groupOf(first))).toList();
+            return others.isEmpty() ? "there is no other group" : slots + ": " + Operator.cluster(asked, "move", slots,
+                    "--to", Integer.toString(others.get(random.nextInt(others.size())).id())).line();
+        } catch (IllegalStateException hit) {
+            // Another fault was there first.
+            return slots + ": " + hit.getMessage();
+        }
     }
 
     @Override

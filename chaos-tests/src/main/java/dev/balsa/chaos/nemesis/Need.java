@@ -8,6 +8,7 @@ enum Need {
     FILES,
     CLOCKS,
     TRIPWIRES,
+    TRIPWIRES_AND_NETWORK,
     PROXY;
 
     /** Why it is not there, empty if it is. */
@@ -17,6 +18,7 @@ enum Need {
             case NETWORK -> arena.needsNetwork();
             case DISKS -> arena.needsDisks();
             case FILES, TRIPWIRES -> arena.needsFiles();
+            case TRIPWIRES_AND_NETWORK -> arena.needsFiles().isEmpty() ? arena.needsNetwork() : arena.needsFiles();
             case CLOCKS -> arena.needsClocks();
             case PROXY -> arena.cluster().proxies().isEmpty() ? "needs a proxy of this machine" : "";
         };

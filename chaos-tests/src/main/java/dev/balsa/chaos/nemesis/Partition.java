@@ -57,7 +57,7 @@ record Partition(Shape shape) implements Breakage {
         };
     }
 
-    private static void apart(Arena arena, List<NodeProcess> one, List<NodeProcess> other) throws IOException {
+    static void apart(Arena arena, List<NodeProcess> one, List<NodeProcess> other) throws IOException {
         for (NodeProcess a : one) {
             for (NodeProcess b : other) {
                 arena.wires().cut(a.number(), b.number());

@@ -56,6 +56,7 @@ import picocli.CommandLine.Spec;
             "  balsa chaos --time 1h --out /tmp/hour                     an hour",
             "  balsa chaos --nodes 3 --workload bank --faults kill-leader,partition",
             "  balsa chaos --nodes 3 --time 1h --workload commands,scripts,large --faults disk",
+            "  balsa chaos --journey --nodes 3 --groups 3 --time 15m --workload register,append,queue,bank-groups",
             "  balsa chaos --workload register --faults pause --bug stale-reads",
             "  balsa chaos --workload set,register --faults power-all --bug no-fsync"
         })
@@ -90,6 +91,17 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Which ones, in turn, sometimes two at a time; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> faults;
+
+    @Option(names = "--journey",
+            description = "Instead of --faults: the cluster is upgraded, gets two nodes more and twice the groups, "
+                    + "each node is replaced, and it shrinks again, while one node at a time is killed, paused or cut "
+                    + "off. Clients go through the proxy, and none may see an error. For --time at most, faults are "
+                    + "aimed at the steps of moves; the rest takes some minutes.")
+    private boolean journey;
+
+    @Option(names = "--from", paramLabel = "LAUNCHER",
+            description = "With --journey: the 'balsa' of the version that the nodes run at first.")
+    private @Nullable Path from;
 
     @Option(names = "--clients", defaultValue = "5", paramLabel = "N", description = "Of each workload (default 5).")
     private int clients;
@@ -176,7 +188,7 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             List<String> names = workloads.contains("all") ? Workloads.names() : workloads;
             names.forEach(Workloads::named);
-            List<Fault> chosen = Faults.named(faults);
+            List<Fault> chosen = journey ? List.of() : Faults.named(faults);
             PlantedBug.check(bug);
             if (mebibytesMax < 1 || mebibytesMax > 64) {
                 throw new IllegalArgumentException("--value-max is 1 to 64");
@@ -189,10 +201,18 @@ public final class ChaosCommand implements Callable<Integer> {
                     .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
             return new Plan(nodes, groups, seconds(), names, chosen, clients, rate, mebibytesMax,
                     seed == null ? System.nanoTime() & 0xffffffffL : seed, bug,
-                    out == null ? Path.of("chaos-" + date) : out, directives, given());
+                    out == null ? Path.of("chaos-" + date) : out, directives, travel(), given());
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
+    }
+
+    private Plan.@Nullable Travel travel() {
+        if (journey ? nodes < 3 || !hosts.isEmpty() : from != null) {
+            throw new IllegalArgumentException("--from goes with --journey, and that with three nodes or more of this"
+                    + " machine");
+        }
+        return journey ? new Plan.Travel(from == null ? null : from.toAbsolutePath()) : null;
     }
 
     private Plan.@Nullable Given given() {

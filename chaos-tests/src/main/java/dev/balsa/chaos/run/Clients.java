@@ -178,16 +178,16 @@ final class Clients {
 
     private @Nullable Client connect(int number) {
         try {
-            return workload.readsOnly(number) ? connectToReplica() : connect();
+            return workload.readsOnly(number) && plan.travel() == null ? connectToReplica() : connect();
         } catch (IOException down) {
             return null;
         }
     }
 
-    /** To any node, or one time out of three to a proxy if there is one. */
+    /** To any node, or one time out of three to a proxy if there is one; on a journey no node lives on. */
     private Client connect() throws IOException {
         List<ProxyProcess> proxies = cluster.proxies();
-        if (!proxies.isEmpty() && chance(3) == 0) {
+        if (!proxies.isEmpty() && (plan.travel() != null || chance(3) == 0)) {
             return Client.connect(proxies.get(chance(proxies.size())).address(), true, workload.patienceMillis());
         }
         NodeProcess.Ports ports = anyNode();

@@ -5,6 +5,7 @@ import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.nemesis.Arena;
 import dev.balsa.chaos.nemesis.Fault;
+import dev.balsa.chaos.nemesis.Journey;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Breaks and mends, one fault at a time or two, at random intervals, and writes it into every history. */
-final class Nemesis implements Runnable {
+final class Nemesis implements Runnable, Journey.Stage {
     private static final int CALM_MILLIS_MAX = 4_000;
     private static final int WHOLE_MAX_SECONDS = 30;
     private static final int ANSWER_MAX_SECONDS = 60;
@@ -108,6 +109,30 @@ final class Nemesis implements Runnable {
         }
     }
 
+    /** Instead of {@link #run}. */
+    void travel(int groups, int seconds) {
+        calm.ends(Instant.now());
+        try {
+            new Journey(arena, random, this).play(groups, seconds);
+        } catch (IOException | IllegalStateException e) {
+            trouble("journey", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void suffer(Fault fault) throws InterruptedException {
+        inject(fault);
+        rest(BROKEN_MILLIS_MIN + random.nextInt(BROKEN_MILLIS_MAX / 2));
+        heal(fault);
+    }
+
+    @Override
+    public void did(String what) {
+        progress.accept(what);
+    }
+
     private void inject(Fault fault) throws InterruptedException {
         note(fault.name(), "begins");
         try {
@@ -115,7 +140,7 @@ final class Nemesis implements Runnable {
             note(fault.name(), what);
             progress.accept(fault.name() + ": " + what);
         } catch (IOException | IllegalStateException e) {
-            trouble(fault, e);
+            trouble(fault.name(), e);
         }
     }
 
@@ -123,16 +148,16 @@ final class Nemesis implements Runnable {
         try {
             fault.heal(arena);
         } catch (IOException | IllegalStateException e) {
-            trouble(fault, e);
+            trouble(fault.name(), e);
         }
         note("heal-" + fault.name(), "done");
     }
 
-    private void trouble(Fault fault, Exception e) {
+    private void trouble(String name, Exception e) {
         synchronized (stopping) {
-            troubles.add(fault.name() + ": " + e.getMessage());
+            troubles.add(name + ": " + e.getMessage());
         }
-        progress.accept(fault.name() + " did not work: " + e.getMessage());
+        progress.accept(name + " did not work: " + e.getMessage());
     }
 
     private void note(String f, String what) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param bug planted in the nodes; empty = none
  * @param out directory for histories and the report; the cluster's own files are removed at the end
  * @param directives further lines of every node's configuration
+ * @param travel the cluster grows and shrinks, and faults are those of the journey; null = it stays as it is
  * @param given a cluster that runs already; null = one is started on this machine
  */
 public record Plan(
@@ -34,7 +35,19 @@ public record Plan(
         String bug,
         Path out,
         List<String> directives,
+        @Nullable Travel travel,
         @Nullable Given given) {
+    /**
+     * How a journey begins.
+     *
+     * @param from the launcher of the version that the nodes run at first; null = this one
+     */
+    public record Travel(@Nullable Path from) {
+        private String options() {
+            return " --journey" + (from == null ? "" : " --from " + from);
+        }
+    }
+
     /**
      * A cluster that runs already.
      *
@@ -68,8 +81,8 @@ public record Plan(
     public String command() {
         return "./balsa chaos" + (given == null ? " --nodes " + nodes + " --groups " + groups : given.options())
                 + " --time " + seconds + "s --workload " + String.join(",", workloads)
-                + " --faults " + (faults.isEmpty() ? "none"
-                        : String.join(",", faults.stream().map(Fault::name).toList()))
+                + (travel != null ? travel.options() : " --faults " + (faults.isEmpty() ? "none"
+                        : String.join(",", faults.stream().map(Fault::name).toList())))
                 + " --clients " + clients + " --rate " + rate
                 + (workloads.contains("large") ? " --value-max " + mebibytesMax : "")
                 + (bug.isEmpty() ? "" : " --bug " + bug)

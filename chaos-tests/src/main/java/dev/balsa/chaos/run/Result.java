@@ -26,7 +26,8 @@ public record Result(
 
     /** Whether nothing was found, nothing is undecided, and everything recovered. */
     public boolean good() {
-        return digests.isEmpty() && incidents.stream().allMatch(Incident::excused)
+        return digests.isEmpty() && (plan.travel() == null || troubles.isEmpty())
+                && incidents.stream().allMatch(Incident::excused)
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }
 

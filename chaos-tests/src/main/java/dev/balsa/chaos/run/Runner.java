@@ -3,6 +3,8 @@ package dev.balsa.chaos.run;
 import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.check.Availability;
+import dev.balsa.chaos.check.Checker;
+import dev.balsa.chaos.check.NoErrors;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.BlockDisk;
@@ -17,6 +19,7 @@ import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.nemesis.Arena;
 import dev.balsa.chaos.nemesis.Fault;
+import dev.balsa.chaos.nemesis.Journey;
 import dev.balsa.chaos.workload.Workloads;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import java.io.IOException;
@@ -63,7 +66,8 @@ public final class Runner {
         if (!Namespaces.available()) {
             return run((Namespaces) null);
         }
-        try (Namespaces network = Namespaces.create(plan.nodes())) {
+        try (Namespaces network =
+                Namespaces.create(plan.travel() == null ? plan.nodes() : Journey.nodesInAll(plan.nodes()))) {
             return run(network);
         }
     }
@@ -89,7 +93,7 @@ public final class Runner {
         List<BlockDisk> disks = new ArrayList<>();
         TestCluster cluster;
         try {
-            int count = BlockDisk.available() ? plan.nodes() : 0;
+            int count = plan.travel() == null && BlockDisk.available() ? plan.nodes() : 0;
             for (int i = 1; i <= count; i++) {
                 disks.add(BlockDisk.mount(plan.out().resolve("disk" + i), data.resolve("node" + i), DISK_MEBIBYTES));
             }
@@ -124,12 +128,13 @@ public final class Runner {
             throws IOException, InterruptedException {
         try {
             List<String> shared = ConnectionDirectives.ALL.stream().map(directive -> directive.name() + ' ').toList();
-            ProxyProcess proxy = cluster.addProxy(plan.directives().stream()
+            ProxyProcess _ = cluster.addProxy(plan.directives().stream()
                     .filter(line -> shared.stream().anyMatch(line::startsWith)).toArray(String[]::new));
             if (plan.workloads().contains("large")) {
-                cluster.nodes().forEach(node -> node.jvmOptions(HEAP_OF_LARGE_VALUES));
-                proxy.jvmOptions(HEAP_OF_LARGE_VALUES);
+                cluster.jvmOptions(HEAP_OF_LARGE_VALUES);
             }
+            Plan.Travel travel = plan.travel();
+            cluster.nodes().forEach(node -> node.launcher(travel == null ? null : travel.from()));
             plantBug(cluster);
             Clocks clocks = plan.bendsTime() && Clocks.available() ? Clocks.of(plan.out(), cluster.nodes()) : null;
             for (BlockDisk disk : disks) {
@@ -139,14 +144,21 @@ public final class Runner {
             awaitServing(cluster);
             return drive(cluster, network, disks, clocks);
         } finally {
-            for (NodeProcess node : cluster.nodes()) {
+            for (NodeProcess node : cluster.nodesEver()) {
                 if (node.isAlive()) {
                     node.kill();
                 }
                 Files.copy(node.log(), plan.out().resolve("node" + node.number() + ".log"),
                         StandardCopyOption.REPLACE_EXISTING);
             }
-            cluster.proxies().stream().filter(ProxyProcess::isAlive).forEach(ProxyProcess::kill);
+            for (ProxyProcess proxy : cluster.proxies()) {
+                if (proxy.isAlive()) {
+                    proxy.kill();
+                }
+                if (Files.exists(proxy.log())) {
+                    Files.copy(proxy.log(), plan.out().resolve("proxy.log"), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
             unmount(disks);
         }
     }
@@ -156,12 +168,11 @@ public final class Runner {
         if (!plan.bug().isEmpty() && !plan.bug().equals(PlantedBug.NO_FSYNC)) {
             options.addAll(PlantedBug.options(plan.bug(), plan.out()));
         }
-        if (plan.faults().stream().anyMatch(Fault::needsTripwires)) {
+        if (plan.travel() != null || plan.faults().stream().anyMatch(Fault::needsTripwires)) {
             options.addAll(PlantedBug.options(Tripwire.AGENT, plan.out()));
             options.add("-D" + Tripwire.DIRECTORY + "=" + tripwires());
         }
-        cluster.nodes().forEach(node -> node.jvmOptions(options));
-        cluster.proxies().forEach(proxy -> proxy.jvmOptions(options));
+        cluster.jvmOptions(options);
     }
 
     private Path tripwires() throws IOException {
@@ -196,9 +207,10 @@ public final class Runner {
                 progress);
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
-        Thread breaking = Thread.ofPlatform().daemon().name("nemesis").start(nemesis);
+        Thread breaking = Thread.ofPlatform().daemon().name("nemesis")
+                .start(plan.travel() == null ? nemesis : () -> nemesis.travel(plan.groups(), plan.seconds()));
         Pressure pressure = new Pressure();
-        work(all, pressure);
+        work(all, pressure, breaking);
         nemesis.stop();
         breaking.join();
         cluster.startAll();
@@ -246,13 +258,14 @@ public final class Runner {
         return possible;
     }
 
-    private void work(List<Clients> all, Pressure pressure) throws InterruptedException {
-        for (int second = 1; second <= plan.seconds(); second++) {
+    private void work(List<Clients> all, Pressure pressure, Thread breaking) throws InterruptedException {
+        for (int second = 1; plan.travel() == null ? second <= plan.seconds() : breaking.isAlive(); second++) {
             Thread.sleep(1_000);
             pressure.look();
             if (second % 10 == 0) {
                 int ops = all.stream().mapToInt(clients -> clients.recorder().size()).sum() / 2;
-                progress.accept(second + " s of " + plan.seconds() + ", " + ops + " operations");
+                progress.accept(second + " s" + (plan.travel() == null ? " of " + plan.seconds() : "") + ", "
+                        + ops + " operations");
             }
         }
     }
@@ -284,7 +297,8 @@ public final class Runner {
             History history = clients.recorder().history();
             history.write(plan.out().resolve(clients.kind().name() + ".edn"));
             progress.accept("judging " + clients.kind().name());
-            Verdict verdict = clients.workload().checker().check(history);
+            Checker checker = clients.workload().checker();
+            Verdict verdict = (plan.travel() == null ? checker : new NoErrors(checker)).check(history);
             Availability availability = new Availability(clients.workload().recoveryMaxMillis());
             parts.add(new Result.Part(clients.kind().name(), clients.kind().promise(), history, verdict,
                     availability.check(history), Availability.figures(history)));

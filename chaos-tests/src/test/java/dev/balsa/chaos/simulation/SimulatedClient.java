@@ -88,7 +88,9 @@ final class SimulatedClient {
         return open != null;
     }
 
-    void step(long nowMillis, boolean mayBegin, List<SimulatedReplica> replicas, boolean[] up) {
+    void step(long nowMillis, boolean mayBegin, List<SimulatedReplica> replicas) {
+        target %= replicas.size();
+        boolean up = replicas.get(target).isUp();
         if (open == null && mayBegin && random.nextInt(8) == 0) {
             Value key = Value.of(random.nextInt(KEYS));
             boolean read = random.nextInt(3) == 0;
@@ -99,7 +101,7 @@ final class SimulatedClient {
         if (operation == null) {
             return;
         }
-        boolean linkIsLost = operation.sent && (!up[target] || nowMillis >= operation.sentMillis + LINK_MILLIS);
+        boolean linkIsLost = operation.sent && (!up || nowMillis >= operation.sentMillis + LINK_MILLIS);
         if (isNumbered(operation) && linkIsLost) {
             operation.attempts++;
             operation.unsure |= sender != 0;
@@ -107,7 +109,7 @@ final class SimulatedClient {
         } else if (nowMillis >= operation.untilMillis && !isNumbered(operation)) {
             giveUp();
         } else if (!operation.sent && nowMillis >= operation.sendMillis) {
-            if (up[target]) {
+            if (up) {
                 send(operation, replicas.get(target), nowMillis);
             } else {
                 elsewhere(operation, nowMillis);
@@ -121,7 +123,7 @@ final class SimulatedClient {
     }
 
     private void elsewhere(Operation operation, long nowMillis) {
-        target = (target + 1) % 3;
+        target++;
         operation.sent = false;
         operation.sendMillis = nowMillis + RETRY_MILLIS;
     }

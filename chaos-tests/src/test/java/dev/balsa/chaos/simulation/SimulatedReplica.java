@@ -1,6 +1,8 @@
 package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replication.EntryRunner;
 import dev.balsa.node.replication.EvictionSettings;
@@ -14,6 +16,8 @@ import dev.balsa.node.replication.SnapshotTrigger;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -26,7 +30,10 @@ final class SimulatedReplica {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Keyspace keyspace = newKeyspace();
     private final SlotGroup group;
-    private final StateMachine machine;
+    private final SlotGroupStateMachine machine;
+    private final ArrayDeque<Runnable> afterEntries = new ArrayDeque<>();
+    private @Nullable RaftGroup raft;
+    private boolean up = true;
 
     /** @param wallMillis this replica's clock, which may be wrong; its seconds are as long as the others' */
     SimulatedReplica(LongSupplier wallMillis, LongSupplier nanos, long seed, ExecutorService background) {
@@ -57,8 +64,33 @@ final class SimulatedReplica {
     }
 
     /** Connects it to its log. */
-    void open(RaftGroup raft) {
-        group.open(raft);
+    void open(RaftGroup log) {
+        raft = log;
+        group.open(log);
+    }
+
+    RaftGroup raft() {
+        return Objects.requireNonNull(raft);
+    }
+
+    boolean isUp() {
+        return up;
+    }
+
+    /** Nothing of it runs any more. */
+    void crash() {
+        up = false;
+    }
+
+    /** Runs something when what its log has delivered by now is applied. */
+    void afterEntries(Runnable task) {
+        afterEntries.add(task);
+    }
+
+    StateDigest digest() {
+        try (Snapshot view = keyspace.snapshot()) {
+            return StateDigest.of(view);
+        }
     }
 
     /** Lets its loop do what is due a millisecond later. */
@@ -66,11 +98,14 @@ final class SimulatedReplica {
         channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
         channel.runPendingTasks();
         channel.runScheduledPendingTasks();
+        while (!afterEntries.isEmpty()) {
+            afterEntries.remove().run();
+        }
     }
 
-    /** Its process is gone: nothing of it runs any more. */
+    /** Its process is gone. */
     void close() {
-        keyspace.close();
+        machine.close();
     }
 
     private record Surroundings(LongSupplier wallMillis) implements GroupEnvironment {

@@ -10,7 +10,11 @@ import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.simulation.SimulatedClient.Unknown;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -21,9 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** A thousand seeds; {@code -Dbalsa.seed=N} runs one of them alone. */
+/** {@code -Dbalsa.seeds=N} says how many seeds, {@code -Dbalsa.seed=N} runs one of them alone. */
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("balsa.seeds", 1_000);
+    /** Each takes as long as twenty of the others. */
+    private static final int SEEDS_OF_MOVES = Integer.getInteger("balsa.seeds", 150);
 
     @TempDir
     Path directory;
@@ -33,16 +39,16 @@ class SimulationTest {
     @BeforeEach
     void say_little() {
         // Thousands of elections.
-        replication().setLevel(Level.WARN);
+        node().setLevel(Level.ERROR);
     }
 
-    private static Logger replication() {
-        return (Logger) LoggerFactory.getLogger("dev.balsa.node.replication");
+    private static Logger node() {
+        return (Logger) LoggerFactory.getLogger("dev.balsa.node");
     }
 
     @AfterEach
     void end() {
-        replication().setLevel(null);
+        node().setLevel(null);
         background.shutdownNow();
     }
 
@@ -127,6 +133,54 @@ class SimulationTest {
         }
         System.out.println(caught + " of 200 seeds caught " + mistake);
         assertThat(caught).isPositive();
+    }
+
+    @Test
+    void slots_move_between_groups_that_are_disturbed_and_each_seed_ends_whole() {
+        Long only = Long.getLong("balsa.seed");
+        long start = System.nanoTime();
+        int seeds = only == null ? SEEDS_OF_MOVES : 1;
+        int handovers = 0;
+        int behind = 0;
+        for (long seed = only == null ? 1 : only, last = seed + seeds; seed < last; seed++) {
+            Random random = new Random(seed);
+            try (SimulatedGroup one = group(random); SimulatedGroup other = group(random);
+                    SimulatedGroup third = group(random);
+                    SimulatedMoves moves = new SimulatedMoves(random, List.of(one, other, third))) {
+                Verdict verdict = judge(new Simulation(random, List.of(one, other, third), moves, Unknown.STAYS).run());
+                assertThat(verdict.outcome()).as(verdict.toString()).isEqualTo(Verdict.Outcome.VALID);
+                moves.assertWhole();
+                handovers += moves.handovers();
+                behind += moves.commandsBehind();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("again with -Dbalsa.seed=" + seed + ": " + e.getMessage(), e);
+            }
+        }
+        System.out.println(seeds + " seeds, " + handovers + " handovers, " + behind
+                + " with commands behind large values, " + (System.nanoTime() - start) / 1_000_000 + " ms");
+        assertThat(handovers).isGreaterThanOrEqualTo(2 * (seeds - 1));
+        assertThat(behind).isGreaterThanOrEqualTo(seeds / 20);
+    }
+
+    @Test
+    void entries_that_wait_when_a_replica_is_closed_are_not_applied_to_its_freed_memory() {
+        try (SimulatedGroup group = group(new Random(1))) {
+            SimulatedReplica replica = group.replicas().getFirst();
+            for (int index = 1; index <= 2; index++) {
+                EntryWriter entry = new EntryWriter();
+                entry.append(Args.of("INCR", "n"), 0);
+                replica.machine().apply(index, 1, entry.finish(1, 1), null);
+                if (index == 2) {
+                    replica.close();
+                }
+                replica.millisecond();
+            }
+            assertThat(replica.group().runner().appliedIndex()).isEqualTo(1);
+        }
+    }
+
+    private SimulatedGroup group(Random random) {
+        return new SimulatedGroup(random, directory, background, random.nextInt(6));
     }
 
     private static Verdict judge(History history) {

@@ -1,0 +1,179 @@
+package dev.balsa.chaos.nemesis;
+
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.chaos.cluster.TestCluster;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The life of a cluster in some minutes: it is upgraded, gets two nodes more and twice the groups, each node is
+ * replaced, and it becomes as small as it was. One node at a time is killed, paused or cut off meanwhile, so that a
+ * majority is always left. Owned by the nemesis' thread.
+ */
+public final class Journey {
+    /** How many nodes there are more for a while. */
+    private static final int MORE_NODES = 2;
+    private static final int PATIENCE_SECONDS = 180;
+
+    private final Arena arena;
+    private final TestCluster cluster;
+    private final Random random;
+    private final Stage stage;
+    private final List<Fault> atSteps;
+    private final List<Fault> atLeader;
+    private int turn;
+
+    /** Where it is played. */
+    public interface Stage {
+        /** Breaks and mends, and writes that down. */
+        void suffer(Fault fault) throws InterruptedException;
+
+        /** Says what was done. */
+        void did(String what);
+    }
+
+    public Journey(Arena arena, Random random, Stage stage) {
+        this.arena = arena;
+        this.cluster = arena.cluster();
+        this.random = random;
+        this.stage = stage;
+        this.atSteps = possible("move-kill", "move-pause", "move-cut");
+        this.atLeader = List.of(Harm.values()).subList(0, atSteps.size()).stream().map(Journey::atLeader).toList();
+    }
+
+    /** How many nodes there will have been at its end. */
+    public static int nodesInAll(int atFirst) {
+        return 2 * (atFirst + MORE_NODES);
+    }
+
+    private List<Fault> possible(String... names) {
+        return Faults.named(List.of(names)).stream().filter(fault -> fault.impossible(arena).isEmpty()).toList();
+    }
+
+    private static Fault atLeader(Harm harm) {
+        return new Fault("first-group", "the leader of the first group", Need.NOTHING, new Breakage() {
+            @Override
+            public String inject(Arena arena, Random random) throws IOException, InterruptedException {
+                NodeProcess leader = AtMoveStep.leader(arena, Operator.report(arena.any(random)), 0, arena.any(random));
+                harm.to(leader, arena);
+                return Victims.names(List.of(leader)) + ", " + harm;
+            }
+
+            @Override
+            public void heal(Arena arena) throws IOException, InterruptedException {
+                harm.heal(arena);
+            }
+        });
+    }
+
+    /**
+     * Plays it.
+     *
+     * @param seconds for which faults are aimed at the steps of moves, unless each has met each step before
+     * @throws IllegalStateException if a step does not come to its end
+     */
+    public void play(int groups, int seconds) throws IOException, InterruptedException {
+        int nodes = arena.size();
+        roll();
+        for (int i = 0; i < MORE_NODES; i++) {
+            NodeProcess _ = join();
+            suffer(atLeader);
+        }
+        change(atLeader, "replicas", "3");
+        change(atSteps, "groups", Integer.toString(2 * groups));
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        for (int i = 0; i < atSteps.size() * AtMoveStep.turns() && System.nanoTime() < until; i++) {
+            suffer(atSteps);
+        }
+        for (NodeProcess old : List.copyOf(cluster.nodes())) {
+            replace(old, old.number() % 2 == 0);
+        }
+        change(atSteps, "groups", Integer.toString(groups));
+        while (arena.size() > nodes) {
+            NodeProcess leaving = arena.any(random);
+            cluster.retire(leaving);
+            insist("remove", leaving.ports().clusterAddress(), "--wait", "60");
+        }
+        change(atLeader, "replicas", "all");
+        roll();
+    }
+
+    /** Each node is stopped when it may be, and started as this version. */
+    private void roll() throws IOException, InterruptedException {
+        for (NodeProcess node : arena.shuffled(random)) {
+            insist("may-stop", node.ports().clusterAddress(), "--wait", "60");
+            node.stop();
+            node.launcher(null);
+            node.start();
+            awaitWhole();
+        }
+    }
+
+    private NodeProcess join() throws IOException, InterruptedException {
+        NodeProcess added = cluster.addNode(arena.any(random));
+        added.start();
+        arena.awaitAllServe();
+        stage.did("node " + added.number() + " has joined");
+        return added;
+    }
+
+    private void replace(NodeProcess old, boolean dead) throws IOException, InterruptedException {
+        NodeProcess next = join();
+        awaitWhole();
+        cluster.retire(old);
+        if (dead) {
+            old.kill();
+        }
+        insist("replace", old.ports().clusterAddress(), next.ports().clusterAddress(), "--wait", "60");
+        suffer(atLeader);
+    }
+
+    /** Gives an order, has faults meet it, and waits for its end. */
+    private void change(List<Fault> faults, String verb, String to) throws InterruptedException {
+        insist(verb, to);
+        for (int i = 0; i < faults.size(); i++) {
+            suffer(faults);
+        }
+        insist(verb, to, "--wait", "60");
+    }
+
+    private void suffer(List<Fault> faults) throws InterruptedException {
+        stage.suffer(faults.get(turn++ % faults.size()));
+        awaitWhole();
+    }
+
+    /** Until every node serves, and any could be lost. */
+    private void awaitWhole() throws InterruptedException {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (!cluster.nodes().stream().allMatch(arena::serves) || !Operator.isWhole(arena.any(random))) {
+            if (System.nanoTime() > until) {
+                throw new IllegalStateException("not all nodes are up to date after " + PATIENCE_SECONDS + " s");
+            }
+            arena.rest();
+        }
+    }
+
+    /** What is refused while the cluster recovers is said again, as an operator would. */
+    private void insist(String... words) throws InterruptedException {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        List<String> heard = new ArrayList<>();
+        while (true) {
+            Operator.Said said = Operator.cluster(arena.any(random), words);
+            String line = String.join(" ", words) + ": " + said.line();
+            if (!heard.contains(line)) {
+                heard.add(line);
+                stage.did(line);
+            }
+            if (said.done()) {
+                return;
+            }
+            if (System.nanoTime() > until) {
+                throw new IllegalStateException(line);
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+}

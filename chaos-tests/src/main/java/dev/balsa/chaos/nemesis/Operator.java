@@ -1,0 +1,45 @@
+package dev.balsa.chaos.nemesis;
+
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.node.cli.Balsa;
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Standing;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What somebody types who looks after a cluster. Functions. */
+final class Operator {
+    private Operator() {}
+
+    /** How {@code balsa cluster} has ended, and what it has printed last. */
+    record Said(boolean done, String line) {}
+
+    static Said cluster(NodeProcess asked, String... words) {
+        List<String> line = new ArrayList<>(List.of("cluster"));
+        line.addAll(List.of(words));
+        line.addAll(List.of("--addr", asked.ports().clusterAddress()));
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        int status = Balsa.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));
+        return new Said(status == 0, said.toString().lines().reduce("", (_, last) -> last));
+    }
+
+    /** Whether all nodes answer, and each group has the members that the map names, all up to date. */
+    static boolean isWhole(NodeProcess asked) {
+        ClusterReport report = report(asked);
+        return report.healthy() && report.map().nodes().stream().allMatch(node -> Standing.isUpToDate(report, node));
+    }
+
+    /** @throws IllegalStateException if the node does not answer */
+    static ClusterReport report(NodeProcess asked) {
+        try {
+            return ClusterReport.ask(asked.ports().clusterAddress(), new Access("", "", null));
+        } catch (UserError e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+}

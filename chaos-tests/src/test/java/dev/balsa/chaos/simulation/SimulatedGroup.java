@@ -1,0 +1,125 @@
+package dev.balsa.chaos.simulation;
+
+import dev.balsa.raft.memory.InMemoryRaft;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * Three replicas whose clocks differ: crashes, restarts, elections, isolation, loss and reordering. The replicas are
+ * the product's (state machine, batches, read rounds, log time), the log is {@link InMemoryRaft}. Owned by one thread.
+ */
+final class SimulatedGroup implements AutoCloseable {
+    private static final int REPLICAS = 3;
+    private static final long WALL_MILLIS = 1_700_000_000_000L;
+
+    private final Random random;
+    private final ExecutorService background;
+    private final InMemoryRaft raft;
+    private final List<SimulatedReplica> replicas = new ArrayList<>();
+    private final boolean[] connected = new boolean[REPLICAS];
+    private final long[] skew = new long[REPLICAS];
+    private long nowMillis;
+
+    /** @param delayMillis of a message, at most */
+    SimulatedGroup(Random random, Path directory, ExecutorService background, int delayMillis) {
+        this.random = random;
+        this.background = background;
+        for (int i = 0; i < REPLICAS; i++) {
+            skew[i] = random.nextLong(2_000) - 1_000;
+            replicas.add(replica(i));
+            connected[i] = true;
+        }
+        this.raft = new InMemoryRaft(random.nextLong(), directory, REPLICAS, i -> replicas.get(i).machine())
+                .delay(delayMillis)
+                .loss(random.nextInt(4) * 0.08);
+        for (int i = 0; i < REPLICAS; i++) {
+            replicas.get(i).open(raft.replica(i));
+        }
+        raft.elect(random.nextInt(REPLICAS));
+    }
+
+    private SimulatedReplica replica(int number) {
+        return new SimulatedReplica(() -> WALL_MILLIS + skew[number] + nowMillis, () -> nowMillis * 1_000_000,
+                random.nextLong(), background);
+    }
+
+    long nowMillis() {
+        return nowMillis;
+    }
+
+    /** Those of now; one that has crashed is replaced when it is restarted. */
+    List<SimulatedReplica> replicas() {
+        return replicas;
+    }
+
+    void millisecond() {
+        nowMillis++;
+        raft.run(1);
+        for (SimulatedReplica replica : replicas) {
+            if (replica.isUp()) {
+                replica.millisecond();
+            }
+        }
+    }
+
+    /** Breaks something, or mends it. */
+    void disturb() {
+        int victim = random.nextInt(REPLICAS);
+        switch (random.nextInt(6)) {
+            case 0 -> {
+                if (replicas.get(victim).isUp()) {
+                    replicas.get(victim).crash();
+                    raft.crash(victim);
+                }
+            }
+            case 1 -> restart(victim);
+            case 2 -> {
+                connected[victim] = false;
+                raft.isolate(victim);
+            }
+            case 3 -> {
+                connected[victim] = true;
+                raft.heal(victim);
+            }
+            default -> elect(victim);
+        }
+    }
+
+    private void restart(int number) {
+        if (!replicas.get(number).isUp()) {
+            replicas.get(number).close();
+            SimulatedReplica fresh = replica(number);
+            replicas.set(number, fresh);
+            fresh.open(raft.replica(number));
+            raft.restart(number, fresh.machine());
+        }
+    }
+
+    private void elect(int number) {
+        int reachable = 0;
+        for (int i = 0; i < REPLICAS; i++) {
+            reachable += replicas.get(i).isUp() && connected[i] ? 1 : 0;
+        }
+        if (replicas.get(number).isUp() && connected[number] && reachable * 2 > REPLICAS) {
+            raft.elect(number);
+        }
+    }
+
+    /** Mends everything; somebody leads in a new term. */
+    void heal() {
+        for (int i = 0; i < REPLICAS; i++) {
+            connected[i] = true;
+            raft.heal(i);
+            restart(i);
+        }
+        elect(random.nextInt(REPLICAS));
+    }
+
+    @Override
+    public void close() {
+        replicas.forEach(SimulatedReplica::close);
+    }
+}

@@ -1,0 +1,164 @@
+package dev.balsa.chaos.simulation;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.shared.SlotStates.Departure;
+import dev.balsa.node.moving.MoveLimits;
+import dev.balsa.node.moving.SlotSender;
+import dev.balsa.node.moving.SlotSource;
+import dev.balsa.node.replication.SlotGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.raft.Leadership;
+import dev.balsa.raft.RaftFailure;
+import dev.balsa.raft.RaftGroup;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The product's sender of slots on a simulated replica. */
+final class SimulatedSource implements SlotSource {
+    /** So small that a few kilobytes take several steps and pieces, and are large values. */
+    private static final MoveLimits LIMITS = new MoveLimits(50 << 20, 16 << 10, 4 << 10, 2 << 10);
+    /** Nobody waits for longer than the rest of a run. */
+    private static final long PATIENCE_MILLIS = 100;
+
+    private final int id;
+    private final SimulatedReplica replica;
+    private final SimulatedMoves world;
+    private final SlotSender sender = new SlotSender(this);
+    private @Nullable Fiber running;
+
+    SimulatedSource(int id, SimulatedReplica replica, SimulatedMoves world) {
+        this.id = id;
+        this.replica = replica;
+        this.world = world;
+    }
+
+    /** Has the sender begin, if this replica believes that it leads and has something to send. */
+    void look() {
+        var slots = replica.group().keyspace().slots();
+        if (running == null && leadership().isLeader() && (slots.departure() != null || !slots.orders().isEmpty())) {
+            running = new Fiber(() -> {
+                try {
+                    sender.run();
+                } catch (IOException triedAgain) {
+                    // At the next look.
+                }
+            });
+        }
+    }
+
+    /** Returns whether the sender is at work. */
+    boolean millisecond() {
+        if (!replica.isUp()) {
+            end();
+        } else if (running != null && !running.goOn()) {
+            running = null;
+        }
+        return running != null;
+    }
+
+    void end() {
+        if (running != null) {
+            running.kill();
+            running = null;
+        }
+    }
+
+    @Override
+    public int id() {
+        return id;
+    }
+
+    @Override
+    public SlotGroup replica() {
+        return replica.group();
+    }
+
+    @Override
+    public Leadership leadership() {
+        return replica.raft().leadership();
+    }
+
+    @Override
+    public ClusterMap map() {
+        return world.map();
+    }
+
+    @Override
+    public boolean mayMove() {
+        return true;
+    }
+
+    @Override
+    public MoveLimits limits() {
+        return LIMITS;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> newest(Function<Keyspace, T> look) {
+        CompletableFuture<Long> barrier = new CompletableFuture<>();
+        replica.raft().readIndex(new RaftGroup.ReadDone() {
+            @Override
+            public void ready(long index) {
+                barrier.complete(index);
+            }
+
+            @Override
+            public void failed(RaftFailure failure) {
+                barrier.completeExceptionally(new IOException(failure.toString()));
+            }
+        });
+        return barrier.thenCompose(_ -> between(look));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
+        return CompletableFuture.supplyAsync(() -> look.apply(replica.group().keyspace()), replica::afterEntries);
+    }
+
+    @Override
+    public CompletableFuture<Runnable> freeze(Consumer<Keyspace> look) {
+        return between(keyspace -> {
+            Snapshot view = keyspace.snapshot();
+            look.accept(keyspace);
+            return () -> replica.afterEntries(view::close);
+        });
+    }
+
+    @Override
+    public CompletableFuture<RespReply> ask(int group, List<byte[]> words) {
+        return replica.isUp() ? world.send(replica, group, words) : new CompletableFuture<>();
+    }
+
+    @Override
+    public void moved(Departure slots) {
+        // Clients ask everybody in turn.
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException {
+        long until = world.nowMillis() + Math.min(millis, PATIENCE_MILLIS);
+        Objects.requireNonNull(running).await(() -> answer.isDone() || world.nowMillis() >= until);
+        if (answer.isCompletedExceptionally() || !answer.isDone()) {
+            throw new IOException(answer.isDone() ? answer.exceptionNow().toString() : "no answer");
+        }
+        return answer.resultNow();
+    }
+
+    @Override
+    public long nanos() {
+        return world.nowMillis() * 1_000_000;
+    }
+
+    @Override
+    public void rest(long nanos) throws InterruptedException {
+        long until = nanos() + nanos;
+        Objects.requireNonNull(running).await(() -> nanos() >= until);
+    }
+}
