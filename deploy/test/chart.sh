@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the Helm chart with the real Helm and Kubernetes' own models, without a cluster: deploy/test/chart.sh
-# Or renders it: deploy/test/chart.sh VALUES OUT. Needs Maven and a JDK 25.
+# Or renders it: deploy/test/chart.sh VALUES OUT [VALUES-BEFORE]. Needs Maven and a JDK 25.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 top=$(cd "$here/../.." && pwd -P)
@@ -12,7 +12,7 @@ if [ ! -e "$jars/.done" ] || [ "$here/chart/pom.xml" -nt "$jars/.done" ]; then
 fi
 config=$(mktemp)
 trap 'rm -f "$config"' EXIT
-if [ $# -eq 2 ]; then set -- "$1" "$2"; else set -- "$here/chart/cases"; fi
+[ $# -ge 2 ] || set -- "$here/chart/cases"
 java_home=${BALSA_JAVA_HOME:-$("$top/balsa" jdk)}
 # Helm finds its Kubernetes, which the check itself plays, by KUBECONFIG alone.
 KUBECONFIG=$config "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \

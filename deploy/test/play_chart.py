@@ -139,12 +139,15 @@ def prepare(top: Path) -> None:
     work = top / "deploy/target/play-chart"
     shutil.rmtree(work, ignore_errors=True)
     work.mkdir(parents=True)
-    for name, (size, more) in {"installed": ("600Mi", ""), "upgraded": ("1200Mi", ", maxmemory: 200mb")}.items():
-        values = work / "values.yaml"
+    upgrade = ", maxmemory: 200mb"
+    before: list[str] = []
+    for name, nodes, size, more in [("installed", 3, "600Mi", ""), ("upgraded", 3, "1200Mi", upgrade), ("more", 5, "1200Mi", upgrade), ("fewer", 3, "1200Mi", upgrade)]:
+        values = work / f"{name}-values.yaml"
         # A busy machine, such as that of a test, is no reason to elect another leader.
         values.write_text("proxy: {replicas: 1}\nconfig: {election-timeout-millis: 3000, election-spread-millis: 1000" + more + "}\n" + "tls: {enabled: true}\n" * TLS
-                          + f"storage: {{size: {size}}}\n")
-        run(str(top / "deploy/test/chart.sh"), str(values), str(work / f"{name}.yaml"))
+                          + f"storage: {{size: {size}}}\nreplicas: {nodes}\n")
+        run(str(top / "deploy/test/chart.sh"), str(values), str(work / f"{name}.yaml"), *before)
+        before = [str(values)]
 
 
 def rendered(file: Path) -> dict:
@@ -178,6 +181,17 @@ def fill_and_grow(nodes: list[Pod], front: Pod, password: str, upgraded: dict) -
         (pod.volumes / "data" / "filler").unlink()
 
 
+def remove_last(hook: Pod) -> None:
+    """Runs what Helm runs before an upgrade to fewer nodes; twice, as when an upgrade is tried again."""
+    for _ in range(2):
+        hook.start()
+        until("the last nodes are removed", 900, lambda: hook.machine.ended() is not None)
+        if hook.machine.ended():
+            raise SystemExit("nodes were not removed: " + (hook.machine.work / "log").read_text()[-2000:])
+        hook.machine.stop()
+    print((hook.machine.work / "log").read_text(), end="")
+
+
 def refusal(host: str, password: str) -> str:
     """What the error of a write says; empty if there is none."""
     try:
@@ -192,7 +206,8 @@ def play(top: Path) -> None:
     image = Image(archives(top)[-1], work)
     objects = rendered(work / "installed.yaml")
     # Helm keeps the secrets, which chart.sh looks after.
-    upgraded = rendered(work / "upgraded.yaml") | {key: part for key, part in objects.items() if key[0] == "Secret"}
+    secrets = {key: part for key, part in objects.items() if key[0] == "Secret"}
+    upgraded, more, fewer = (rendered(work / f"{name}.yaml") | secrets for name in ("upgraded", "more", "fewer"))
     check_upgrade(objects, upgraded)
     (work / "hosts").write_text("127.0.0.1 localhost\n")
     network = Network(1)
@@ -227,6 +242,15 @@ def play(top: Path) -> None:
                 if maxmemory(pod.machine.address, password) != 200 << 20:
                     raise SystemExit(f"{pod.name} has not what the upgrade brings")
                 print(f"upgraded: {pod.name}, {before} -> {pod.machine.address}")
+
+            for i in range(len(pods), more["StatefulSet", "balsa"]["spec"]["replicas"]):
+                pods.append(Pod(network, f"balsa-{i}", more["StatefulSet", "balsa"]["spec"]["template"], more, image, work))
+                pods[i].start()
+            for pod in pods:
+                until(f"{pod.name} is ready", 900, pod.is_ready)
+            remove_last(Pod(network, "balsa-fewer", fewer["Pod", "balsa-fewer-nodes"], fewer, image, work))
+            for pod in pods[nodes["replicas"]:]:
+                until(f"{pod.name} has stopped", 60, lambda: pod.machine.ended() is not None)
             load.judge()
 
             pods[0].machine.stop()

@@ -8,12 +8,12 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import cold, compare, cost, datatypes, idle, large, machine, memory, paced, ramp, report, soak, spanning
+from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, paced, ramp, report, soak, spanning
 from harness.targets import RedisTarget, TargetError
 
 ROOT = Path(__file__).resolve().parents[3]
 # By option: what is measured instead of speed, and has a table of its own.
-OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost}
+OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving}
 
 DESCRIPTION = """\
 Compares Balsa with redis-server on this machine. Both run at the same time; redis-benchmark loads them in turn
@@ -38,6 +38,7 @@ examples:
   bench --ramp --commands set --pipelines 1   second by second: after a start, at a new leader
   bench --half-load                      the longest replies at half of full speed
   bench --two-groups                     commands with keys in two groups
+  bench --move 100000 --rounds 100 --valkey valkey-server   slots move under load, beside Valkey 9
   bench --scenario b --groups 9 --against-groups 1   what several groups cost
   bench --valkey valkey-server           beside Valkey, too
   bench --against ../before/balsa        this build beside another one
@@ -85,6 +86,8 @@ def arguments():
                         help="load for each process until it counts as warm; without --ramp at most (default: 20)")
     parser.add_argument("--half-load", action="store_true", help="the longest replies at half of full speed")
     parser.add_argument("--two-groups", action="store_true", help="how long commands take whose keys are in two groups")
+    parser.add_argument("--move", type=int, metavar="RATE",
+                        help="how long clients wait while 48 MB of slots move --rounds times, at RATE SETs a second into their group")
     parser.add_argument("--cost", action="append", default=[], metavar="'NAME VALUE'",
                         help="what a directive costs: two equal servers or clusters have it in turn; DIR stands for a directory")
     parser.add_argument("--idle", action="store_true",

@@ -38,6 +38,8 @@ def measure(given: Namespace, target: Target):
     empty = target.rss_bytes()
     with Client(target.load_port(), timeout=600) as client:
         yield "keys: seconds to fill", seconds(lambda: client.fill(given.keys, VALUE_BYTES))
+        # Redis rewrites its log by itself: meanwhile it has a second process, and takes no snapshot.
+        wait(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled")
         yield "keys: used_memory, bytes a key", memory.used_memory(client) / given.keys
         yield "keys: resident, bytes a key", (target.rss_bytes() - empty) / given.keys
         took, worst = watched(target, lambda: snapshot(client))

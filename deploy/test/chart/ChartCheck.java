@@ -18,7 +18,8 @@ import org.yaml.snakeyaml.Yaml;
  * those of {@code bad} must be refused with the words of their first line, over an installation with the default values
  * if the second line says so.
  *
- * <p>{@code ChartCheck CHART CASES} checks all. {@code ChartCheck CHART VALUES OUT} renders one into a file.
+ * <p>{@code ChartCheck CHART CASES} checks all. {@code ChartCheck CHART VALUES OUT [BEFORE]} renders one into a file,
+ * as an upgrade from the values {@code BEFORE} if they are given.
  */
 public final class ChartCheck {
     private static final String NAMESPACE = "shop";
@@ -37,8 +38,11 @@ public final class ChartCheck {
     }
 
     public static void main(String[] args) throws IOException {
-        ChartCheck check = new ChartCheck(Path.of(args[0]), new Cluster(Path.of(System.getenv("KUBECONFIG"))));
-        if (args.length == 3) {
+        ChartCheck check = new ChartCheck(withPlainHooks(Path.of(args[0])), new Cluster(Path.of(System.getenv("KUBECONFIG"))));
+        if (args.length == 4) {
+            check.install(Path.of(args[3]));
+        }
+        if (args.length >= 3) {
             Files.writeString(Path.of(args[2]), check.render(Path.of(args[1])));
             System.exit(0);
         }
@@ -46,6 +50,24 @@ public final class ChartCheck {
         check.faults.forEach(System.out::println);
         System.out.println("chart: " + cases + " cases, " + check.faults.size() + " faults");
         System.exit(check.faults.isEmpty() ? 0 : 1);
+    }
+
+    /** A copy of the chart whose hooks are objects like others: this Helm leaves hooks out of what it renders. */
+    private static Path withPlainHooks(Path chart) throws IOException {
+        Path copy = Files.createTempDirectory("balsa-chart");
+        copy.toFile().deleteOnExit();
+        try (Stream<Path> files = Files.walk(chart)) {
+            for (Path file : files.toList()) {
+                Path to = copy.resolve(chart.getParent().relativize(file));
+                if (Files.isDirectory(file)) {
+                    Files.createDirectory(to);
+                } else {
+                    Files.writeString(to, Files.readString(file).replace("helm.sh/hook:", "balsa.dev/hook:"));
+                }
+                to.toFile().deleteOnExit();
+            }
+        }
+        return copy.resolve(chart.getFileName());
     }
 
     private int all(Path cases) throws IOException {
@@ -66,7 +88,8 @@ public final class ChartCheck {
             refuse(values, cases.resolve("good/defaults.yaml"));
         }
         grow(cases.resolve("good/defaults.yaml"), cases.resolve("larger-volumes.yaml"));
-        return good.size() + bad.size() + 1;
+        shrink(cases.resolve("five-nodes.yaml"), cases.resolve("good/defaults.yaml"));
+        return good.size() + bad.size() + 2;
     }
 
     private void accept(Path values) {
@@ -86,7 +109,7 @@ public final class ChartCheck {
         String wanted = lines.getFirst().substring(2);
         cluster.clear();
         if (lines.get(1).equals("# upgrade")) {
-            objects(render(installed)).forEach(object -> cluster.install(object, NAMESPACE));
+            install(installed);
         }
         try {
             render(values);
@@ -100,15 +123,30 @@ public final class ChartCheck {
 
     /** Kubernetes lets nobody change a size in a StatefulSet: a larger one must change the claims and nothing else. */
     private void grow(Path installed, Path larger) {
-        cluster.clear();
-        List<JsonObject> before = objects(render(installed));
-        before.forEach(object -> cluster.install(object, NAMESPACE));
+        List<JsonObject> before = install(installed);
         List<JsonObject> changed = objects(render(larger));
         changed.removeAll(before);
         List<String> kinds = changed.stream().map(object -> object.get("kind").getAsString()).toList();
         if (!kinds.equals(List.of("PersistentVolumeClaim", "PersistentVolumeClaim", "PersistentVolumeClaim"))) {
             faults.add(larger.getFileName() + ": changes " + kinds);
         }
+    }
+
+    /** From five nodes to three, the last two are removed first, from the end. */
+    private void shrink(Path five, Path three) {
+        install(five);
+        String text = render(three);
+        objects(text).forEach(object -> check(three, object));
+        if (!text.contains("for number in 4 3; do")) {
+            faults.add(three.getFileName() + ": nobody removes the nodes that " + five.getFileName() + " has more");
+        }
+    }
+
+    private List<JsonObject> install(Path values) {
+        cluster.clear();
+        List<JsonObject> objects = objects(render(values));
+        objects.forEach(object -> cluster.install(object, NAMESPACE));
+        return objects;
     }
 
     private static List<Path> files(Path directory) throws IOException {

@@ -35,6 +35,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ .Values.tls.existingSecret | default (printf "%s-tls" (include "balsa.name" .)) }}
 {{- end }}
 
+{{/* Options of `balsa cluster` in a pod. */}}
+{{- define "balsa.toolTls" -}}
+{{ if .Values.tls.enabled }} --tls --cacert /etc/balsa/tls/ca.crt --cert /etc/balsa/tls/tls.crt --key /etc/balsa/tls/tls.key{{ end }}
+{{- end }}
+
 {{/* A value in redis.conf's words: YAML takes yes for true, and large numbers for fractions. */}}
 {{- define "balsa.word" -}}
 {{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}

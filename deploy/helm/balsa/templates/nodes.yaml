@@ -108,7 +108,7 @@ spec:
                   - |
                     IFS= read -r REDISCLI_AUTH </etc/balsa/auth/password
                     export REDISCLI_AUTH BALSA_JAVA_OPTS=-Xmx48m CACHE_DIRECTORY=
-                    balsa cluster may-stop "$HOSTNAME" --wait 30{{ if .Values.tls.enabled }} --tls --cacert /etc/balsa/tls/ca.crt --cert /etc/balsa/tls/tls.crt --key /etc/balsa/tls/tls.key{{ end }} || :
+                    balsa cluster may-stop "$HOSTNAME" --wait 30{{ include "balsa.toolTls" . }} || :
           {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: {{- include "balsa.securityContext" . | nindent 12 }}
