@@ -114,7 +114,10 @@ public final class Runner {
     }
 
     private TestCluster cluster(@Nullable Namespaces network, Path data) throws IOException {
-        List<String> lines = new ArrayList<>(plan.directives());
+        List<String> lines = new ArrayList<>();
+        Workloads.Limits limits = new Workloads.Limits(SLACK_MILLIS, plan.mebibytesMax());
+        plan.workloads().forEach(name -> lines.addAll(Workloads.named(name).make(limits).directives()));
+        lines.addAll(plan.directives());
         if (plan.bug().equals(PlantedBug.NO_FSYNC)) {
             lines.add("appendfsync no");
         }

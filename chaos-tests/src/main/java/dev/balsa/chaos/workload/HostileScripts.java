@@ -6,12 +6,12 @@ import java.util.Random;
 /** Lua that a server must survive. KEYS[2] is theirs. Stateless. */
 final class HostileScripts {
     /**
-     * They run for a second or more on every replica, until a limit ends them, and again when a node that starts
+     * They run for up to two seconds on every replica, until a limit ends them, and again when a node that starts
      * repeats its log: one out of so many, or nobody else has a turn.
      */
     private static final int ENDLESS_ONE_OF = 1_500;
 
-    private static final List<String> ENDLESS = List.of(
+    static final List<String> ENDLESS = List.of(
             "while true do end",
             "while true do pcall(function() while true do end end) end",
             "while true do pcall(error, 'x') end",

@@ -1,6 +1,7 @@
 package dev.balsa.chaos.workload;
 
 import dev.balsa.chaos.workload.Marks.Mark;
+import java.util.List;
 import java.util.Random;
 
 /** Scripts that write first and then do their worst: what they wrote stays, and whatever follows ends. */
@@ -9,6 +10,12 @@ final class ScriptsWorkload extends MarkingWorkload {
 
     ScriptsWorkload() {
         super("{scripts}");
+    }
+
+    /** With the default, a loop that raises errors runs for longer than a client waits; so it takes two seconds. */
+    @Override
+    public List<String> directives() {
+        return List.of("script-instructions-max 20000000");
     }
 
     @Override

@@ -28,6 +28,11 @@ public interface Workload {
         Value run(Client client) throws IOException, Refused;
     }
 
+    /** What it needs in the configuration of the nodes. */
+    default List<String> directives() {
+        return List.of();
+    }
+
     /** What to do before the clients start; each may be tried again. */
     default List<Operation> first() {
         return List.of();

@@ -1,0 +1,28 @@
+package dev.balsa.chaos.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.chaos.Until;
+import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.chaos.cluster.TestCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostileScriptsTest {
+    /** A round meets these by chance only, and on three replicas that share a machine. */
+    @Test
+    void each_endless_one_ends_in_a_third_of_the_time_that_a_client_waits(@TempDir Path directory) throws Exception {
+        Workload workload = new ScriptsWorkload();
+        try (TestCluster cluster = TestCluster.create(directory, 1, 1, workload.directives().toArray(String[]::new))) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            try (RespSocket client = cluster.node(1).ports().connect(workload.patienceMillis() / 3)) {
+                for (String script : HostileScripts.ENDLESS) {
+                    assertThat(client.call("EVAL", script, "2", "{s}a", "{s}b")).as(script)
+                            .startsWith("-ERR script exceeded its ");
+                }
+            }
+        }
+    }
+}
