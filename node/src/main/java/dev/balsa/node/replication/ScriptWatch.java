@@ -8,6 +8,7 @@ import dev.balsa.proxy.figure.HeapRoom;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,8 @@ final class ScriptWatch {
     private final ApplyQueue applied;
     private final ScriptVerdicts verdicts = new ScriptVerdicts();
     private final List<Request> killers = new ArrayList<>();
+    /** Those that came before the script had run for long. */
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private @Nullable RaftGroup log;
     private @Nullable RunningScript script;
     private volatile boolean busy;
@@ -57,6 +60,17 @@ final class ScriptWatch {
     private long beganNanos;
     private long turnNanos;
     private long saidNanos;
+
+    /** Known by its identity: a request that was answered is used again. */
+    private static final class Waiting {
+        final Request request;
+        final Args args;
+
+        Waiting(Request request, Args args) {
+            this.request = request;
+            this.args = args;
+        }
+    }
 
     /** The group was closed while a script ran: it is applied again after the next start. */
     static final class Closed extends Error {
@@ -125,6 +139,9 @@ final class ScriptWatch {
         boolean late = millis > 0 && now - beganNanos > TimeUnit.MILLISECONDS.toNanos(millis);
         if (now - beganNanos > ALONE_NANOS && now - turnNanos > TURNS_NANOS) {
             busy = late && killers.isEmpty();
+            while (busy && !waiting.isEmpty()) {
+                refuse(running, waiting.remove().request);
+            }
             turn();
         }
         if (closed) {
@@ -229,13 +246,23 @@ final class ScriptWatch {
         } else if (name.equals(function ? "function|kill" : "script|kill")) {
             end(running, request);
         } else if (busy) {
-            Refusals.error(request, "BUSY Redis is busy running a script. You can only call "
-                    + (function ? "FUNCTION" : "SCRIPT") + " KILL or SHUTDOWN NOSAVE.");
+            refuse(running, request);
         } else {
-            Args kept = args.keep();
-            applied.execute(() -> later.accept(request, kept));
+            Waiting one = new Waiting(request, args.keep());
+            waiting.add(one);
+            applied.execute(() -> {
+                // Else it has been refused, and so have all before it.
+                if (waiting.peek() == one) {
+                    later.accept(request, waiting.remove().args);
+                }
+            });
         }
         return true;
+    }
+
+    private static void refuse(RunningScript running, Request request) {
+        Refusals.error(request, "BUSY Redis is busy running a script. You can only call "
+                + (running.isFunction() ? "FUNCTION" : "SCRIPT") + " KILL or SHUTDOWN NOSAVE.");
     }
 
     private void end(RunningScript running, Request request) {

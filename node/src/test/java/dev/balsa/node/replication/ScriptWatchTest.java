@@ -102,6 +102,23 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     @Test
+    void who_came_before_others_hear_busy_hears_it_too_and_is_not_served_afterwards() {
+        busyMillis = 600_000;
+        run(WITHOUT_END);
+        ask("SET", "k", "early");
+        onLoop(() -> busyMillis = 1);
+        await().until(() -> !told.isEmpty());
+        assertThat(told.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
+        ask("SCRIPT", "KILL");
+        verdict();
+        await().until(() -> told.size() == 2);
+        ask("SET", "k", "late");
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        assertThat(StandardCharsets.ISO_8859_1.decode(raft.proposed.remove().entry()).toString())
+                .contains("late").doesNotContain("early");
+    }
+
+    @Test
     void a_transaction_that_only_reads_may_run_one() {
         Args transaction = Args.of("BALSA", "EXECREAD", "0");
         assertThat(ScriptReach.mayTakeLong(Objects.requireNonNull(Commands.TABLE.find(transaction)).spec())).isTrue();
