@@ -6,6 +6,7 @@ import dev.balsa.node.engine.shared.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replication.EvictionSettings;
 import dev.balsa.node.replication.GroupEnvironment;
+import dev.balsa.node.replication.HeapShare;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.MessageSink;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -111,6 +112,29 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public long overMemoryBytes() {
+        return Math.max(overMaxMemoryBytes(), overHeapShareBytes());
+    }
+
+    @Override
+    public String outOfMemory() {
+        return overMaxMemoryBytes() <= 0 ? HeapShare.USED_UP : GroupEnvironment.super.outOfMemory();
+    }
+
+    private long overHeapShareBytes() {
+        // Each write asks, and far from the limit a figure that is a little behind will do.
+        boolean near = heapBytes(false) > HeapShare.MAX_BYTES / 4 * 3;
+        return near ? heapBytes(true) - HeapShare.MAX_BYTES : 0;
+    }
+
+    private long heapBytes(boolean exactly) {
+        long bytes = 0;
+        for (HostedGroup group : groups) {
+            bytes += group.heapBytes(exactly);
+        }
+        return bytes;
+    }
+
+    private long overMaxMemoryBytes() {
         long max = maxMemoryBytes;
         if (max == 0) {
             return 0;

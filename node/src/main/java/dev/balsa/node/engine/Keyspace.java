@@ -548,7 +548,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Whether arrays of this slot that are older than the epoch may be in use by a view. */
     boolean shared(int viewIndex, int slot) {
-        return view != null && view.needs(viewIndex, slot);
+        return view != null && view.needsTables(viewIndex, slot);
     }
 
     /** Whether a blob of this slot may be changed in place. */

@@ -6,6 +6,7 @@ import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.SlotTable;
+import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -15,24 +16,21 @@ import org.jspecify.annotations.Nullable;
  *
  * Let E be the engine thread, R the one that reads the view, V the moment the view was taken.
  *  1. Everything E wrote before V happens before anything R does, because the view is handed to R through a
- *  synchronizing hand-over
- *     (an executor's queue, Thread.start).
+ *     synchronizing hand-over (an executor's queue, Thread.start).
  *  2. After V, E writes to nothing that R may still read:
  *       - the arrays of roots are the view's own copies;
- *       - a leaf or directory of an older epoch is copied before the first write, a blob older than V is neither
- *       changed nor freed,
- *         as long as its slot's position is not below `passed`; new blobs lie in pages that were empty at V
- *         (Slabs.seal), so no chain of freed blobs
- *         and no neighbour in a page is shared. Exceptions: a blob's access clock and expiry entry, which R never
- *         reads.
+ *       - a leaf or directory of an older epoch is copied before the first write, as long as its slot's position is not
+ *         below `listed`;
+ *       - a blob older than V is neither changed nor freed, as long as its slot's position is not below `passed`; new
+ *         blobs lie in pages that were empty at V (Slabs.seal), so no chain of freed blobs and no neighbour in a page
+ *         is shared. Exceptions: a blob's access clock and expiry entry, which R never reads.
  *       - of a large value the root, and every node and blob, is replaced and not changed (ValueSpace) until the view
- *       is closed; LargeValues.View holds the old roots.
- *  3. R writes `passed` (volatile) after its last read of a slot; when E reads a larger value, R's reads happen
- *  before what E does next. So E may
- *     then reuse leaf and blobs of that slot. Closing sets `passed` to the end, which is the same argument for all
- *     slots.
+ *         is closed; LargeValues.View holds the old roots.
+ *  3. R writes `listed` (volatile) after its last read of a slot's tables, and `passed` after that of its blobs; when E
+ *     reads a larger value, R's reads happen before what E does next. So E may then reuse them. Closing sets both to
+ *     the end, which is the same argument for all slots.
  *  4. Unmapping under R's feet throws IllegalStateException in R (the segment's lifetime is a shared
- *  java.lang.foreign.Arena).
+ *     java.lang.foreign.Arena).
  */
 
 /**
@@ -48,6 +46,7 @@ final class SnapshotView implements Snapshot {
     private final SlotTable.@Nullable Roots[] roots;
     private final long[] sizes;
     private final long[] sizesWithDeadline;
+    private volatile int listed;
     private volatile int passed;
     private volatile boolean closed;
     private volatile boolean abandoned;
@@ -89,6 +88,11 @@ final class SnapshotView implements Snapshot {
     /** Whether the view may still read the slot of the database that had this number when the view was taken. */
     boolean needs(int database, int slot) {
         return passed <= database * KeyHash.SLOTS + slot;
+    }
+
+    /** As {@link #needs}, of the slot's tables, which are read before all else. */
+    boolean needsTables(int database, int slot) {
+        return listed <= database * KeyHash.SLOTS + slot;
     }
 
     boolean isClosed() {
@@ -199,24 +203,39 @@ final class SnapshotView implements Snapshot {
             throw new IllegalStateException("A snapshot can be read once; take another one");
         }
         used = true;
-        BlobView entry = new BlobView(blobs, large);
-        for (int database = 0; database < roots.length; database++) {
-            SlotTable.Roots keys = roots[database];
-            for (int slot = 0; keys != null && slot < KeyHash.SLOTS; slot++) {
-                if (!leftOut.get(slot)) {
-                    visitSlot(database, keys, slot, entry, visitor);
-                }
-                keys.forget(slot);
-                pass(database * KeyHash.SLOTS + slot + 1);
+        try (Arena arena = Arena.ofConfined()) {
+            @Nullable ListedKeys[] keys = new ListedKeys[roots.length];
+            for (int database = 0; database < roots.length; database++) {
+                keys[database] = list(database, arena);
             }
-            pass((database + 1) * KeyHash.SLOTS);
+            BlobView entry = new BlobView(blobs, large);
+            for (int database = 0; database < roots.length; database++) {
+                ListedKeys all = keys[database];
+                for (int slot = 0; all != null && slot < KeyHash.SLOTS; slot++) {
+                    if (!leftOut.get(slot)) {
+                        visitSlot(database, all, slot, entry, visitor);
+                    }
+                    pass(database * KeyHash.SLOTS + slot + 1);
+                }
+                pass((database + 1) * KeyHash.SLOTS);
+            }
         }
+    }
+
+    /** Null: the database has no keys. */
+    private @Nullable ListedKeys list(int database, Arena arena) {
+        SlotTable.Roots tables = roots[database];
+        int first = database * KeyHash.SLOTS;
+        ListedKeys keys = tables == null ? null : new ListedKeys(tables, arena, slot -> listed = first + slot + 1);
+        listed = first + KeyHash.SLOTS;
+        return keys;
     }
 
     @Override
     public void close() {
         used = true;
         Arrays.fill(roots, null);
+        listed = Integer.MAX_VALUE;
         passed = Integer.MAX_VALUE;
         closed = true;
     }
@@ -233,21 +252,13 @@ final class SnapshotView implements Snapshot {
         passed = position;
     }
 
-    private void visitSlot(int database, SlotTable.Roots keys, int slot, BlobView entry, Visitor visitor) {
-        long hash = 0;
-        while (hash < 1L << 32) {
-            long[] leaf = keys.leaf(slot, (int) hash);
-            if (leaf == null) {
-                return;
+    private void visitSlot(int database, ListedKeys keys, int slot, BlobView entry, Visitor visitor) {
+        for (long place = keys.start(slot); place < keys.start(slot + 1); place++) {
+            long at = Slabs.offset(keys.ref(place));
+            entry.moveTo(at);
+            if (!fields.isDead(at, large, logMillis)) {
+                visitor.visit(database, entry);
             }
-            for (int i = SlotTable.lowerBound(leaf, hash); i < SlotTable.end(leaf); i = SlotTable.following(leaf, i)) {
-                long at = Slabs.offset(SlotTable.refAt(leaf, i));
-                entry.moveTo(at);
-                if (!fields.isDead(at, large, logMillis)) {
-                    visitor.visit(database, entry);
-                }
-            }
-            hash = SlotTable.leafEnd(leaf, (int) hash);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.replication.GroupFigures;
+import dev.balsa.node.replication.HeapShare;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.figure.InfoText;
 import dev.balsa.proxy.figure.Jvm;
@@ -38,6 +39,12 @@ record MemoryCommands(Supplier<Reading> readings) {
             text.append("* Keys and values take ").append(InfoText.human(used))
                     .append(" and maxmemory is 0: set it below the machine's ")
                     .append(InfoText.human(machine)).append(".\n");
+        }
+        long tables = now.sum(GroupFigures::heapBytes);
+        if (tables > HeapShare.MAX_BYTES * 9 / 10) {
+            text.append("* The tables of keys take ").append(InfoText.human(tables)).append(" of the Java heap: from ")
+                    .append(InfoText.human(HeapShare.MAX_BYTES))
+                    .append(" on, memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
         if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {
             text.append("* The Java heap is nearly full (").append(InfoText.human(jvm.heapUsedBytes()))

@@ -13,8 +13,16 @@ public interface GroupEnvironment extends ScriptSettings {
     /** Cluster address {@code host:port} of the node with this Raft address; empty if unknown. */
     String clusterAddress(@Nullable String raftAddress);
 
-    /** By how many bytes the keys and values of this process exceed {@code maxmemory}; 0 or less if they do not. */
+    /**
+     * By how many bytes the keys and values of this process exceed {@code maxmemory}, or their tables the
+     * {@link HeapShare}; 0 or less if they do not.
+     */
     long overMemoryBytes();
+
+    /** What a write is answered that needs memory while there is too little. */
+    default String outOfMemory() {
+        return "OOM command not allowed when used memory > 'maxmemory'.";
+    }
 
     /** Which keys go when memory is full. */
     EvictionSettings eviction();

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param keys by database
  * @param leavingBytes those of usedBytes that nobody needs any more and that will be given back
+ * @param heapBytes what its tables count for in their {@link HeapShare}
  * @param appliedWrites commands of the log that have changed something since the process began
  * @param freedLater objects that UNLINK and FLUSHALL ASYNC have left to be freed later
  * @param hits lookups of reads that found their key
@@ -20,6 +21,7 @@ public record GroupFigures(
         List<Keys> keys,
         long usedBytes,
         long leavingBytes,
+        long heapBytes,
         long logMillis,
         long appliedWrites,
         long expiredKeys,
@@ -72,6 +74,7 @@ public record GroupFigures(
                 keys,
                 keyspace.usedBytes(),
                 keyspace.leavingBytes(),
+                HeapShare.neededBy(keyspace),
                 runner.logMillis(),
                 runner.appliedWrites(),
                 runner.removals().expiredKeys(),

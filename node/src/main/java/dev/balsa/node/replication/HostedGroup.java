@@ -173,6 +173,11 @@ public final class HostedGroup implements AutoCloseable {
         return seen.usedBytes() - seen.leavingBytes();
     }
 
+    /** What its tables count for in their {@link HeapShare}; unless {@code exactly} is possible, a little behind. */
+    public long heapBytes(boolean exactly) {
+        return exactly && slots.loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : figures.heapBytes();
+    }
+
     /** The policy of eviction may have changed. */
     public void evictionChanged() {
         slots.loop().execute(slots::evictionChanged);

@@ -212,7 +212,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         } else if (Refusals.isElsewhere(request, args, args, keyspace(), 0)) {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.makesRoom()) {
-            Refusals.error(request, "OOM command not allowed when used memory > 'maxmemory'.");
+            Refusals.error(request, environment.outOfMemory());
         } else if (waitingBytes + (bytes > LongWrites.WHOLE_MAX_BYTES ? 0 : bytes) > config.waitingMaxBytes()) {
             request.notExecuted(new Refusal.Busy("too many writes are waiting for the log"), args);
         } else {

@@ -3,9 +3,11 @@ package dev.balsa.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.balsa.testkit.Seed;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
@@ -15,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +75,25 @@ class SnapshotStressTest {
         while (keyspace.reclaim(1_000)) {}
         assertThat(keyspace.usedBytes()).isZero();
         assertThat(keyspace.heldBytes()).isZero();
+    }
+
+    @Test
+    void tables_are_not_copied_for_a_view_that_is_being_read() {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        byte[][] keys = IntStream.range(0, 25 * KEYS).mapToObj(SnapshotStressTest::key).toArray(byte[][]::new);
+        Database database = keyspace.database(0);
+        Arrays.stream(keys).forEach(key -> database.setInteger(key, 0, key.length, 1, 0));
+        long[] allocated = {-1};
+        try (Snapshot snapshot = keyspace.snapshot()) {
+            snapshot.forEach((_, _) -> {
+                if (allocated[0] < 0) {
+                    long before = threads.getCurrentThreadAllocatedBytes();
+                    Arrays.stream(keys, 0, KEYS).forEach(key -> database.setInteger(key, 0, key.length, 2, 0));
+                    allocated[0] = threads.getCurrentThreadAllocatedBytes() - before;
+                }
+            });
+        }
+        assertThat(allocated[0]).isBetween(0L, database.tableBytes() / 4);
     }
 
     @Test

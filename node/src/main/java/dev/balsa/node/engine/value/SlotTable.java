@@ -119,17 +119,24 @@ public final class SlotTable {
 
     /** The roots as they are now, for a view. */
     public Roots roots() {
-        return new Roots(leaves.clone(), directories == null ? null : directories.clone());
+        return new Roots(leaves.clone(), directories == null ? null : directories.clone(), size);
     }
 
     /** What a view holds of a table: copies of the root arrays. Owned by the view's reader. */
     public static final class Roots {
         private final long[] @Nullable [] leaves;
         private final @Nullable Directory @Nullable [] directories;
+        private final long size;
 
-        Roots(long[] @Nullable [] leaves, @Nullable Directory @Nullable [] directories) {
+        Roots(long[] @Nullable [] leaves, @Nullable Directory @Nullable [] directories, long size) {
             this.leaves = leaves;
             this.directories = directories;
+            this.size = size;
+        }
+
+        /** Number of references. */
+        public long size() {
+            return size;
         }
 
         public long @Nullable [] leaf(int slot, int hash) {
