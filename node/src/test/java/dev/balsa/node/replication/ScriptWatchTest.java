@@ -175,7 +175,7 @@ class ScriptWatchTest extends LoopSteps {
         ask("EVAL", script, "1", "k");
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         ScriptedRaft.Proposed next = raft.proposed.remove();
-        loop.execute(() -> {
+        leader.applied().execute(() -> {
             try {
                 leader.apply(++index, term, next.entry(), next.proposal());
             } catch (ScriptWatch.Closed end) {
