@@ -41,7 +41,7 @@ public interface StateMachine {
 
     /**
      * Replaces the state by the files in {@code directory}, up to {@code lastIndex}. Returns when it is done. False:
-     * the snapshot is damaged or unreadable.
+     * the snapshot is damaged or unreadable. What it throws is no fault of the files, such as a lack of memory.
      */
     boolean load(Path directory, long lastIndex, long lastTerm);
 

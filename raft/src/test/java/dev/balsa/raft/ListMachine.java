@@ -19,6 +19,7 @@ public final class ListMachine implements StateMachine {
     private int loads;
     private int stops;
     public volatile boolean behind;
+    public volatile boolean withoutMemory;
     public final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /** A proposal that tells the test how it ended. */
@@ -68,6 +69,9 @@ public final class ListMachine implements StateMachine {
 
     @Override
     public synchronized boolean load(Path directory, long index, long term) {
+        if (withoutMemory) {
+            throw new IllegalStateException("no memory");
+        }
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve("values")));
             values.clear();

@@ -160,13 +160,13 @@ public final class SlotGroupStateMachine implements StateMachine {
     /** The new state is loaded beside the loop; the old one is given up first, so that memory is not needed twice. */
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
+        onLoopAndWait(() -> {
+            Keyspace old = group.keyspace();
+            group.runner().restore(emptyKeyspace.get(), 0, 0);
+            views.whenClosed(old::close);
+        });
         Keyspace loading = emptyKeyspace.get();
         try {
-            onLoopAndWait(() -> {
-                Keyspace old = group.keyspace();
-                group.runner().restore(emptyKeyspace.get(), 0, 0);
-                views.whenClosed(old::close);
-            });
             long logMillis = SnapshotFiles.load(directory, loading);
             onLoopAndWait(() -> {
                 group.keyspace().close();

@@ -41,6 +41,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     private volatile long handedIndex;
     private volatile long snapshotIndex;
     private volatile @Nullable String refusal;
+    private volatile boolean unable;
     private long leadingTerm = NO_TERM;
 
     JRaftStateMachine(JRaftGroup group, StateMachine machine) {
@@ -64,6 +65,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     /** Why the snapshot was not loaded, null = it was. */
     @Nullable String refusal() {
         return refusal;
+    }
+
+    /** Whether that was for a reason of this process, and not of the files. */
+    boolean wasUnable() {
+        return unable;
     }
 
     @Override
@@ -165,7 +171,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             SnapshotManifest.verify(directory, meta);
             long lastIndex = meta.getLastIncludedIndex();
             if (lastIndex > appliedIndex) {
-                if (!machine.load(directory, lastIndex, meta.getLastIncludedTerm())) {
+                if (!load(directory, lastIndex, meta.getLastIncludedTerm())) {
                     refusal = "the state machine cannot read the snapshot in " + directory;
                     return false;
                 }
@@ -178,6 +184,13 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             refusal = t instanceof IOException ? t.getMessage() : t.toString();
             return false;
         }
+    }
+
+    private boolean load(Path directory, long lastIndex, long lastTerm) {
+        unable = true;
+        boolean loaded = machine.load(directory, lastIndex, lastTerm);
+        unable = false;
+        return loaded;
     }
 
     /** Comes again in the same term after a transfer of leadership that did not happen, and at times for no reason. */

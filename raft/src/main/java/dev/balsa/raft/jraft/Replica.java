@@ -236,10 +236,11 @@ final class Replica {
     }
 
     private RaftStartException cannotStart(@Nullable String reason, @Nullable Throwable cause) {
-        String text = "group " + config.group() + " cannot start on " + config.self() + ": " + reason
-                + ". Do not delete single files. If a majority of the other members is healthy, move "
+        String advice = adapter.wasUnable() ? "Nothing is wrong with its files: leave them as they are"
+                : "Do not delete single files. If a majority of the other members is healthy, move "
                         + config.directory()
-                + " away and start again: the replica then rejoins with a copy of their data";
+                        + " away and start again: the replica then rejoins with a copy of their data";
+        String text = "group " + config.group() + " cannot start on " + config.self() + ": " + reason + ". " + advice;
         return cause == null ? new RaftStartException(text) : new RaftStartException(text, cause);
     }
 

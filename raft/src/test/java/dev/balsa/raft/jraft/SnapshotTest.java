@@ -87,7 +87,25 @@ final class SnapshotTest {
             assertThatThrownBy(member::restart)
                     .isInstanceOf(RaftStartException.class)
                     .hasMessageContaining(values.toString())
-                    .hasMessageContaining("checksum");
+                    .hasMessageContainingAll("checksum", "away and start again");
+        }
+    }
+
+    @Test
+    void who_lacks_memory_for_a_snapshot_is_not_told_to_move_it_away() throws Exception {
+        try (var cluster = TestCluster.started(root, "small", 1)) {
+            Member member = cluster.leader();
+            cluster.write(1);
+            member.save();
+            member.close();
+            ListMachine small = new ListMachine();
+            small.withoutMemory = true;
+            assertThatThrownBy(() -> member.start(cluster.addresses(), small))
+                    .hasMessageContainingAll("no memory", "leave them as they are")
+                    .hasMessageNotContaining("away");
+            member.close();
+            member.restart();
+            member.awaitValue(1);
         }
     }
 

@@ -53,7 +53,11 @@ final class TestCluster implements AutoCloseable {
         }
 
         void start(List<String> initial) {
-            machine = new ListMachine();
+            start(initial, new ListMachine());
+        }
+
+        void start(List<String> initial, ListMachine empty) {
+            machine = empty;
             host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", port));
             host.memberIds(ids);
             group = (JRaftGroup) host.start(config.apply(config(this, initial)), machine);
