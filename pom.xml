@@ -225,6 +225,10 @@
             <argLine>@{argLine} ${surefire.jvm} ${surefire.machine}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${surefire.forks}</forkCount>
+            <environmentVariables>
+              <!-- The nodes of a test live for seconds, in which the optimising compiler would take most of the machine. -->
+              <BALSA_JAVA_OPTS>-XX:TieredStopAtLevel=1</BALSA_JAVA_OPTS>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

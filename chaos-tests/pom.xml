@@ -17,18 +17,4 @@
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-client-proxy</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <environmentVariables>
-            <!-- The nodes of a test live for seconds, in which the optimising compiler would take most of the machine. -->
-            <BALSA_JAVA_OPTS>-XX:TieredStopAtLevel=1</BALSA_JAVA_OPTS>
-          </environmentVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>
