@@ -1,12 +1,12 @@
 package dev.balsa.node;
 
+import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.shared.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replication.EvictionSettings;
 import dev.balsa.node.replication.GroupEnvironment;
-import dev.balsa.node.replication.HeapShare;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.MessageSink;
 import dev.balsa.proto.cluster.ClusterMap;

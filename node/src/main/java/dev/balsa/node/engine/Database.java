@@ -3,6 +3,7 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
+import dev.balsa.node.engine.value.Prefetch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.IntConsumer;
@@ -43,6 +44,13 @@ public final class Database extends KeyPlaces {
     /** Number of keys, as DBSIZE. */
     public long size() {
         return table == null ? 0 : table.size() - hiddenKeys(table);
+    }
+
+    /** A key will soon be looked up. */
+    public void prefetch(Prefetch with, byte[] key, int offset, int length) {
+        if (table != null) {
+            with.add(table, KeyHash.slot(key, offset, length), KeyHash.hash(key, offset, length), blobs.memory());
+        }
     }
 
     /** Number of keys with a deadline of their own. */

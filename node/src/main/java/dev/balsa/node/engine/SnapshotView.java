@@ -5,6 +5,7 @@ import dev.balsa.node.engine.shared.ClusterState;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.engine.value.ListedKeys;
 import dev.balsa.node.engine.value.SlotTable;
 import java.lang.foreign.Arena;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.replication.GroupFigures;
-import dev.balsa.node.replication.HeapShare;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.figure.InfoText;
 import dev.balsa.proxy.figure.Jvm;

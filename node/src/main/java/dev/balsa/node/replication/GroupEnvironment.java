@@ -14,8 +14,8 @@ public interface GroupEnvironment extends ScriptSettings {
     String clusterAddress(@Nullable String raftAddress);
 
     /**
-     * By how many bytes the keys and values of this process exceed {@code maxmemory}, or their tables the
-     * {@link HeapShare}; 0 or less if they do not.
+     * By how many bytes the keys and values of this process exceed {@code maxmemory}, or their tables their
+     * share of the heap; 0 or less if they do not.
      */
     long overMemoryBytes();
 

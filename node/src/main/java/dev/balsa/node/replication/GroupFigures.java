@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.census.KeyCensus;
 import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.engine.Expiry;

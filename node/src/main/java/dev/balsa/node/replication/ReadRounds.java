@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftFailure;
@@ -42,6 +43,7 @@ final class ReadRounds {
     private final Batch.Pool batches;
     private final SeedSequence seeds;
     private final Owner owner;
+    private final Lookahead lookahead = new Lookahead();
     private Batch waiting;
     /** Arrived before an entry was proposed, not yet in a round. */
     private List<ReadRound> sealed = new ArrayList<>();
@@ -168,6 +170,7 @@ final class ReadRounds {
 
     /** @param all false = only those that a follower may serve */
     private void run(Batch reads, boolean all) {
+        lookAhead(reads);
         runner.starts(0);
         Args args = runner.args();
         int at = 0;
@@ -183,6 +186,17 @@ final class ReadRounds {
             }
         }
         batches.giveBack(reads);
+    }
+
+    private void lookAhead(Batch reads) {
+        if (Lookahead.pays(runner.keyspace(), reads.size())) {
+            int at = 0;
+            for (int i = 0; i < reads.size(); i++) {
+                at = reads.readFrom(at, i, runner.args());
+                lookahead.add(runner.keyspace(), reads.request(i).database(), runner.args());
+            }
+            lookahead.finish();
+        }
     }
 
     private void answer(Request request, Args args, boolean all) {

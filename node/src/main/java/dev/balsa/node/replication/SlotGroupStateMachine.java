@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.raft.Proposal;
@@ -38,6 +39,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final SavedState saved;
     private final LeaderHeard leaders;
     private final String self;
+    private final Lookahead lookahead = new Lookahead();
     private volatile long term;
     /** Owned by the loop. */
     private boolean closed;
@@ -93,7 +95,10 @@ public final class SlotGroupStateMachine implements StateMachine {
             }
             long began = System.nanoTime();
             times.applies(way);
-            guarded(() -> group.apply(index, term, data, proposal));
+            guarded(() -> {
+                lookahead.entry(group.keyspace(), data);
+                group.apply(index, term, data, proposal);
+            });
             times.applies(null);
             trigger.applied(bytes, System.nanoTime() - began, group.keyspace().usedBytes());
         };

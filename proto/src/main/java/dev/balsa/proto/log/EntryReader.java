@@ -3,6 +3,7 @@ package dev.balsa.proto.log;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
@@ -129,6 +130,12 @@ public final class EntryReader {
     public static boolean hasMovedSlots(ByteBuffer entry) {
         return entry.remaining() >= EntryHeader.BYTES
                 && (entry.get(entry.position() + EntryHeader.FLAGS_AT) & EntryHeader.SLOTS) != 0;
+    }
+
+    /** As {@link #count()}, of an entry that nobody has begun to read, and that is not checked. */
+    public static int count(ByteBuffer entry) {
+        return entry.remaining() < EntryHeader.BYTES ? 0
+                : entry.duplicate().order(ByteOrder.LITTLE_ENDIAN).getInt(entry.position() + EntryHeader.COUNT_AT);
     }
 
     /** Seed of all chance in this entry. */

@@ -265,6 +265,11 @@ public final class SlotTable {
         return depth == 0 ? 1L << 32 : ((hash >>> (32 - depth)) + 1L) << (32 - depth);
     }
 
+    /** Index at which the search for a hash begins. */
+    static int home(long[] leaf, int hash) {
+        return home(leaf[SHAPE], hash & 0xffff_ffffL);
+    }
+
     /** Index of the first entry of a leaf whose hash is at least {@code hash}, or {@link #end}. */
     public static int lowerBound(long[] leaf, long hash) {
         int i = home(leaf[SHAPE], hash);

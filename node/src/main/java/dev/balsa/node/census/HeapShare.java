@@ -1,4 +1,4 @@
-package dev.balsa.node.replication;
+package dev.balsa.node.census;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
@@ -26,7 +26,7 @@ public final class HeapShare {
     private HeapShare() {}
 
     /** By the number of keys, so that each one that goes makes room: tables shrink only when most of them have. */
-    static long neededBy(Keyspace keyspace) {
+    public static long neededBy(Keyspace keyspace) {
         long bytes = keyspace.space().heapBytes();
         for (int i = 0; i < keyspace.databases(); i++) {
             Database database = keyspace.database(i);

@@ -1,8 +1,8 @@
-package dev.balsa.node.engine;
+package dev.balsa.node.engine.value;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import dev.balsa.node.engine.value.SlotTable;
+import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.IntConsumer;
@@ -12,10 +12,10 @@ import java.util.function.IntConsumer;
  * the tables, and a moment to list. A view that kept the tables would soon have a copy made of each by scattered
  * writes, and the heap would hold all of them twice. Owned by the view's reader.
  */
-final class ListedKeys {
+public final class ListedKeys {
     private final MemorySegment refs;
     /** Where the references of each slot begin. */
-    private final long[] starts = new long[KeyHash.SLOTS + 1];
+    private final long[] starts = new long[Slots.COUNT + 1];
 
     /**
      * Takes the tables out of {@code roots}.
@@ -23,9 +23,9 @@ final class ListedKeys {
      * @param arena holds the list
      * @param done called with each slot whose tables are not read any more
      */
-    ListedKeys(SlotTable.Roots roots, Arena arena, IntConsumer done) {
+    public ListedKeys(SlotTable.Roots roots, Arena arena, IntConsumer done) {
         refs = arena.allocate(JAVA_INT, roots.size());
-        for (int slot = 0; slot < KeyHash.SLOTS; slot++) {
+        for (int slot = 0; slot < Slots.COUNT; slot++) {
             starts[slot + 1] = list(roots, slot, starts[slot]);
             roots.forget(slot);
             done.accept(slot);
@@ -49,11 +49,12 @@ final class ListedKeys {
     }
 
     /** The place of a slot's first key, which is the end of the slot before. */
-    long start(int slot) {
+    public long start(int slot) {
         return starts[slot];
     }
 
-    int ref(long place) {
+    /** The reference at a place. */
+    public int ref(long place) {
         return refs.getAtIndex(JAVA_INT, place);
     }
 }
