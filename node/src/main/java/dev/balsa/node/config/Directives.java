@@ -130,7 +130,7 @@ public final class Directives {
     /** Of the leader's node, for all replicas. */
     private static final List<Directive> SCRIPTS = List.of(
             live("script-instructions-max", new Whole(1000, Long.MAX_VALUE), "2000000000",
-                    "Instructions after which a script ends; the default takes seconds, with commands up to twenty."),
+                    "Instructions after which a script ends; the default takes from seconds to over a minute."),
             live("script-memory-max-bytes", new Bytes(MIB, GIB), Long.toString(64 * MIB),
                     "Memory that a script may allocate before it asks for more, which it gets while most of the heap is"
                             + " free. Also the longest reply in it."),
