@@ -11,7 +11,8 @@ import java.util.List;
 /** Sends commands of which only is known that they must be answered. Stateless. */
 final class AnyCommand {
     /** Nobody has executed what is answered so. */
-    private static final List<String> UNSERVED = List.of("CLUSTERDOWN", "TRYAGAIN", "MISCONF", "LOADING", "OOM ");
+    private static final List<String> UNSERVED =
+            List.of("CLUSTERDOWN", "TRYAGAIN", "MISCONF", "LOADING", "OOM ", "BUSY ");
     private static final int SHOWN_MAX = 400;
 
     private AnyCommand() {}

@@ -3,6 +3,7 @@ package dev.balsa.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.chaos.Until;
+import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.TestCluster;
 import java.nio.file.Path;
@@ -10,6 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostileScriptsTest {
+    @Test
+    void who_hears_busy_has_left_no_mark() {
+        assertThat(AnyCommand.isUnserved(new Refused("BUSY Redis is busy running a script."))).isTrue();
+        assertThat(AnyCommand.isUnserved(new Refused("BUSYKEY Target key name already exists."))).isFalse();
+    }
+
     /** A round meets these by chance only, and on three replicas that share a machine. */
     @Test
     void each_endless_one_ends_in_a_third_of_the_time_that_a_client_waits(@TempDir Path directory) throws Exception {
