@@ -12,7 +12,7 @@ final class ScriptsWorkload extends MarkingWorkload {
         super("{scripts}");
     }
 
-    /** With the default, a loop that raises errors runs for longer than a client waits; so it takes two seconds. */
+    /** A loop that raises errors ends within seconds then; by default it would run for longer than a client waits. */
     @Override
     public List<String> directives() {
         return List.of("script-instructions-max 20000000");
