@@ -2,6 +2,7 @@ package dev.balsa.raft.jraft.ring;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager.StableClosure;
+import dev.balsa.raft.jraft.rpc.Wakeups;
 import dev.balsa.raft.jraft.segment.SegmentLogStorage;
 import dev.balsa.raft.segment.Journal;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class LogThread implements AutoCloseable {
     private final Thread thread;
     private final List<Member> members = new CopyOnWriteArrayList<>();
     private final List<Member> ready = new ArrayList<>();
+    private final Runnable wakeup = this::wake;
     private volatile boolean signalled;
     private volatile boolean parked;
     private volatile boolean closed;
@@ -82,10 +84,7 @@ public final class LogThread implements AutoCloseable {
             if (!joined || held || members.size() < 2) {
                 return false;
             }
-            signalled = true;
-            if (parked) {
-                LockSupport.unpark(thread);
-            }
+            Wakeups.wake(wakeup);
             return true;
         }
 
@@ -200,8 +199,18 @@ public final class LogThread implements AutoCloseable {
         if (ready.size() > 1) {
             writeJournal();
         }
-        ready.forEach(Member::append);
+        // The answers of all groups to one leader leave as one message.
+        try (Wakeups _ = Wakeups.hold()) {
+            ready.forEach(Member::append);
+        }
         ready.clear();
+    }
+
+    private void wake() {
+        signalled = true;
+        if (parked) {
+            LockSupport.unpark(thread);
+        }
     }
 
     private void await() {

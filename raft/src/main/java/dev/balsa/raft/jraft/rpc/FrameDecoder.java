@@ -57,7 +57,10 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         heard = true;
-        super.channelRead(ctx, msg);
+        // The entries of all groups that have come together share an fdatasync.
+        try (Wakeups _ = Wakeups.hold()) {
+            super.channelRead(ctx, msg);
+        }
     }
 
     @Override

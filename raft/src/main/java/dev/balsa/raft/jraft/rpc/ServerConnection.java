@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,9 @@ final class ServerConnection extends FrameDecoder implements Connection {
     private final Handshake handshake;
     private final Outbox outbox = new Outbox();
     private final Runnable drain = this::drain;
+    private final Runnable wakeup = this::wake;
+    /** Whether the loop is going to drain the outbox. */
+    private final AtomicBoolean called = new AtomicBoolean();
     private final ConcurrentHashMap<String, Object> attributes = new ConcurrentHashMap<>();
     private final String remoteAddress;
 
@@ -163,12 +167,22 @@ final class ServerConnection extends FrameDecoder implements Connection {
         if (!channel.isActive()) {
             return;
         }
-        if (outbox.add(exchange)) {
-            channel.eventLoop().execute(drain);
+        var _ = outbox.add(exchange);
+        Wakeups.wake(wakeup);
+    }
+
+    private void wake() {
+        try {
+            if (called.compareAndSet(false, true)) {
+                channel.eventLoop().execute(drain);
+            }
+        } catch (RejectedExecutionException e) {
+            LOG.debug("raft: the loop has ended, and with it the connection from {}", remoteAddress, e);
         }
     }
 
     private void drain() {
+        called.set(false);
         Outgoing next = outbox.takeAll();
         long bytes = 0;
         boolean active = channel.isActive();
