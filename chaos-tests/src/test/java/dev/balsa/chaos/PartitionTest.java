@@ -9,6 +9,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.run.ChaosCommand;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -39,6 +40,19 @@ class PartitionTest {
             cluster.startAll();
             await().atMost(PATIENCE).until(() -> cluster.nodes().stream().allMatch(node -> set(node, "k", "before")));
             cutTheLeaderOff(network, cluster);
+        }
+    }
+
+    @Test
+    void a_second_run_is_refused_and_leaves_the_network_of_the_first_alone() throws Exception {
+        assumeTrue(Namespaces.available());
+        try (Namespaces network = Namespaces.create(3)) {
+            Process second = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-cp",
+                    System.getProperty("java.class.path"), ChaosCommand.class.getName(), "--time", "1s", "--out",
+                    directory.toString()).redirectErrorStream(true).start();
+            assertThat(second.inputReader().lines()).last().asString().startsWith("balsa: another run on this machine");
+            assertThat(second.waitFor()).isEqualTo(2);
+            network.isolate(1);
         }
     }
 

@@ -1,6 +1,9 @@
 package dev.balsa.chaos.cluster;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,39 +20,66 @@ import java.util.List;
  */
 public final class Namespaces implements Network, AutoCloseable {
     private static final String BRIDGE = "balsabr0";
-    private static final String PROBE = "balsa-probe";
+    /** Locked by the run that has the bridge. */
+    private static final Path LOCK = Path.of("/run/balsa-chaos.lock");
     private static final String NETWORK = "10.77.0.";
     private static final int HOST = 254;
 
     private final int nodes;
+    private final FileChannel lock;
 
-    private Namespaces(int nodes) {
+    private Namespaces(int nodes, FileChannel lock) {
         this.nodes = nodes;
+        this.lock = lock;
+    }
+
+    /** Another run on this machine has the namespaces. */
+    public static final class TakenException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TakenException() {
+            super("another run on this machine has the network " + NETWORK + "0: wait for its end");
+        }
     }
 
     /** Whether this machine lets us. */
     public static boolean available() {
-        quietly("ip", "netns", "del", PROBE);
+        String probe = "balsap" + ProcessHandle.current().pid();
         try {
-            Shell.run("ip", "netns", "add", PROBE);
+            Shell.run("ip", "netns", "add", probe);
             // A container may be allowed the one and not the other.
-            Shell.run("ip", "link", "add", "balsap0", "type", "veth", "peer", "name", "eth0", "netns", PROBE);
-            Shell.run("ip", "link", "add", "balsap1", "type", "bridge");
-            Shell.run("nsenter", "--net=/run/netns/" + PROBE, "ip", "link", "set", "lo", "up");
+            Shell.run("ip", "link", "add", probe + "v", "type", "veth", "peer", "name", "eth0", "netns", probe);
+            Shell.run("ip", "link", "add", probe + "b", "type", "bridge");
+            Shell.run("nsenter", "--net=/run/netns/" + probe, "ip", "link", "set", "lo", "up");
             return true;
         } catch (IOException no) {
             return false;
         } finally {
-            quietly("ip", "link", "del", "balsap0");
-            quietly("ip", "link", "del", "balsap1");
-            quietly("ip", "netns", "del", PROBE);
+            quietly("ip", "link", "del", probe + "v");
+            quietly("ip", "link", "del", probe + "b");
+            quietly("ip", "netns", "del", probe);
         }
     }
 
     /** Makes the bridge and the namespaces of nodes 1 to {@code nodes}; leftovers of a killed run are removed first. */
     public static Namespaces create(int nodes) throws IOException {
-        Namespaces made = new Namespaces(nodes);
-        made.close();
+        FileChannel lock = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new TakenException();
+        }
+        Namespaces made = new Namespaces(nodes, lock);
+        try {
+            made.remove();
+            made.make();
+        } catch (IOException e) {
+            made.close();
+            throw e;
+        }
+        return made;
+    }
+
+    private void make() throws IOException {
         Shell.run("ip", "link", "add", BRIDGE, "type", "bridge");
         Shell.run("ip", "addr", "add", NETWORK + HOST + "/24", "dev", BRIDGE);
         Shell.run("ip", "link", "set", BRIDGE, "up");
@@ -61,7 +91,6 @@ public final class Namespaces implements Network, AutoCloseable {
             inside(i, "ip", "link", "set", "eth0", "up");
             inside(i, "ip", "link", "set", "lo", "up");
         }
-        return made;
     }
 
     /** Address of this machine's own namespace, where proxies and clients are. */
@@ -133,7 +162,12 @@ public final class Namespaces implements Network, AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
+        remove();
+        lock.close();
+    }
+
+    private void remove() {
         for (int i = 1; i <= nodes; i++) {
             quietly("ip", "netns", "del", name(i));
             quietly("ip", "link", "del", "balsav" + i);

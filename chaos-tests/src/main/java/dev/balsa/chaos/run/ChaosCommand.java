@@ -2,6 +2,7 @@ package dev.balsa.chaos.run;
 
 import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.chaos.check.Verdict;
+import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.nemesis.Fault;
 import dev.balsa.chaos.nemesis.Faults;
@@ -148,6 +149,13 @@ public final class ChaosCommand implements Callable<Integer> {
     public static void main(String[] arguments) {
         CommandLine line = new CommandLine(new ChaosCommand());
         line.setUsageHelpWidth(110);
+        line.setExecutionExceptionHandler((failure, command, _) -> {
+            if (!(failure instanceof Namespaces.TakenException)) {
+                throw failure;
+            }
+            command.getErr().println("balsa: " + failure.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        });
         System.exit(line.execute(arguments));
     }
 
