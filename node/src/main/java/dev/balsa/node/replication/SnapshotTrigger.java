@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  */
 public final class SnapshotTrigger {
     /** Commands that took this long together, on their way from the log, delay a start so that it shows. */
-    private static final long MIN_APPLY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MIN_APPLY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
      * A snapshot is written and loaded at some 100 MB a second, and clients feel it while it is written: so it comes
      * only when four times as long was spent on commands.

@@ -23,12 +23,12 @@ class SnapshotTriggerTest {
     }
 
     @Test
-    void commands_that_took_seconds_are_not_to_run_again_at_each_start() {
+    void commands_that_took_a_second_are_not_to_run_again_at_each_start() {
         for (int i = 0; i < 5; i++) {
-            trigger.applied(10, 500 * MILLISECOND, 100);
+            trigger.applied(10, 180 * MILLISECOND, 100);
         }
         assertThat(snapshots).hasValue(0);
-        trigger.applied(10, 500 * MILLISECOND, 100);
+        trigger.applied(10, 180 * MILLISECOND, 100);
         assertThat(snapshots).hasValue(1);
     }
 
@@ -48,7 +48,7 @@ class SnapshotTriggerTest {
         trigger.applied(1000, 4000 * MILLISECOND, 0);
         assertThat(snapshots).hasValue(1);
         trigger.saved();
-        trigger.applied(999, 2999 * MILLISECOND, 0);
+        trigger.applied(999, 999 * MILLISECOND, 0);
         assertThat(snapshots).hasValue(1);
         trigger.applied(0, MILLISECOND, 0);
         assertThat(snapshots).hasValue(2);
