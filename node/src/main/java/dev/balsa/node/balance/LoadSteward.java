@@ -137,7 +137,7 @@ public final class LoadSteward {
             patience.interrupted();
             return "";
         }
-        Map<String, String> zones = Placement.zones(map, nodes.zones(map), _ -> true);
+        Map<String, String> zones = Placement.zones(map, nodes.zones(map));
         Remedy remedy = new LoadBalance(map, plan.wishes(), loads, zones).remedy();
         long left = patience.left(remedy, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()), after);
         Step step = switch (remedy) {

@@ -55,6 +55,11 @@ public final class Placement {
     }
 
     /** Each node's zone; where nothing is known its host is one. */
+    public static Map<String, String> zones(ClusterMap map, Map<String, String> told) {
+        return zones(map, told, _ -> true);
+    }
+
+    /** The same, of the nodes that may have replicas. */
     public static Map<String, String> zones(ClusterMap map, Map<String, String> told, Predicate<String> may) {
         Map<String, String> zones = new TreeMap<>();
         for (ClusterMap.Node node : map.nodes()) {

@@ -2,7 +2,6 @@ package dev.balsa.node.lending;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.Loans.Change;
 import dev.balsa.node.engine.shared.Loans.Outcome;
@@ -157,8 +156,7 @@ public final class LoanSteward {
 
     /** A group ends only when all its lenders have back what it has changed. */
     private boolean hasEnded(int home) throws IOException, InterruptedException {
-        HostedGroup keeper = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
-        return groups.map(Groups.get(keeper.newest(Keyspace::cluster))).group(home) == null;
+        return groups.newestMap(hosted).group(home) == null;
     }
 
     /** The home brings its lenders what they have lent. */

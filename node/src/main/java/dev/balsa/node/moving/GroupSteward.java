@@ -102,7 +102,7 @@ public final class GroupSteward {
                 .map(group -> group.getKey().id()).limit(plan.wished()).toList();
         if (staying.size() < plan.wished()) {
             change(plan.found(ids(map), Placement.founders(map, plan.wished() - staying.size(),
-                    plan.wishes().spread(), Placement.zones(map, nodes.zones(map), _ -> true))));
+                    plan.wishes().spread(), Placement.zones(map, nodes.zones(map)))));
         } else if (spread(all, staying, map) && end(staying, map)) {
             LOG.info("there are {} groups now, as wished", plan.wished());
             change(plan.wish(0, ids(map)));

@@ -118,6 +118,12 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
         return state.map().epoch() == 0 ? leaders.map() : ClusterMapCodec.decode(state.map().bytes());
     }
 
+    /** The map after everything that is committed by now, by the first group's replica among those of this node. */
+    public ClusterMap newestMap(List<HostedGroup> hosted) throws IOException, InterruptedException {
+        HostedGroup first = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
+        return map(get(first.newest(Keyspace::cluster)));
+    }
+
     /** What groups say of their slots, after everything that is committed by now. */
     Map<ClusterMap.Group, SlotsShown> shown(ClusterMap map) throws IOException, InterruptedException {
         Map<ClusterMap.Group, SlotsShown> all = new LinkedHashMap<>();

@@ -121,7 +121,7 @@ final class Migrations {
         ClusterState state = Groups.newest(first);
         ClusterMap map = groups.map(state);
         List<String> founders = new ArrayList<>(Placement.founders(map, 1, state.groups().wishes().spread(),
-                Placement.zones(map, nodes.zones(map), _ -> true)).getFirst());
+                Placement.zones(map, nodes.zones(map))).getFirst());
         if (!founders.contains(node)) {
             founders.set(0, node);
         }

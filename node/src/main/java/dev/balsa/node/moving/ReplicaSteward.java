@@ -95,7 +95,7 @@ public final class ReplicaSteward {
         Map<String, String> able = Placement.zones(map, zones, node -> !isLost(node));
         if (able.size() < wished.replicas()) {
             // Nobody else has room for what the dead ones had.
-            able = Placement.zones(map, zones, _ -> true);
+            able = Placement.zones(map, zones);
         }
         List<ClusterMap.Group> placed = Placement.of(map, wished, able);
         if (!placed.equals(map.groups()) && fits(map, placed)

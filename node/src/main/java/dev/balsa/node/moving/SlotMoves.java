@@ -2,7 +2,6 @@ package dev.balsa.node.moving;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -172,8 +171,7 @@ public final class SlotMoves {
         if (watch.calmLooks < CALM_LOOKS) {
             return;
         }
-        HostedGroup keeper = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
-        ClusterMap map = groups.map(Groups.get(keeper.newest(Keyspace::cluster)));
+        ClusterMap map = groups.newestMap(hosted);
         ClusterMap corrected = map.withSlots(id, seen.held);
         if (!corrected.equals(map)) {
             // If somebody else changes it now, the next look does it.

@@ -84,7 +84,7 @@ public final class Balance {
                 }
             }
             List<ClusterMap.Group> placed =
-                    Placement.of(map, spread, Placement.zones(map, ReplicaCount.zones(report), _ -> true));
+                    Placement.of(map, spread, Placement.zones(map, ReplicaCount.zones(report)));
             placed.stream().filter(group -> !map.groups().contains(group))
                     .forEach(group -> next.add("replicas of group " + group.id() + " move"));
         }

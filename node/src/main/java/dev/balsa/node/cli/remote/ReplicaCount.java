@@ -92,7 +92,7 @@ public final class ReplicaCount {
         ClusterReport report = able(next);
         ClusterMap map = report.map();
         List<String> lines = new ArrayList<>();
-        List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, zones(report), _ -> true));
+        List<ClusterMap.Group> placed = Placement.of(map, next, Placement.zones(map, zones(report)));
         for (ClusterMap.Group group : placed) {
             Set<String> before = new HashSet<>(members(map, group.id()));
             Set<String> leaving = new HashSet<>(before);
