@@ -23,7 +23,7 @@ Compares Balsa with redis-server on this machine. Both run at the same time; red
   scenario b   three Balsa nodes          against a redis-server with two replicas
                (once through the leader's own port, once through the front)
 
-Every server writes each command to disk before it answers (appendfsync always)."""
+Every server writes each command to disk before it answers (appendfsync always), unless --everysec says otherwise."""
 
 EXAMPLES = """\
 examples:
@@ -115,6 +115,8 @@ def arguments():
                         help="put a cluster with N groups in Redis' place (scenario b): what more groups cost or gain")
     parser.add_argument("--set", action="append", default=[], metavar="'NAME VALUE'",
                         help="a directive for Balsa, by CONFIG SET")
+    parser.add_argument("--everysec", action="store_true",
+                        help="all sides answer before their disks have a write (appendfsync everysec; scenario a)")
     parser.add_argument("--self-test", action="store_true",
                         help="put a second redis-server in Balsa's place: ratios should be near 1.00")
     given = parser.parse_args()
@@ -135,6 +137,8 @@ def arguments():
     given.commands = (given.commands or ("" if given.types else "set,get")).lower().split(",")
     if given.against_groups and given.scenario != "b":
         parser.error("--against-groups needs --scenario b")
+    if given.everysec and (given.scenario != "a" or given.types or given.cold or any(getattr(given, one) for one in OWN_TABLES)):
+        parser.error("--everysec needs --scenario a, and goes with no other kind of measurement")
     if min(given.pipelines + [given.rounds, given.clients, given.requests, given.keys, given.value_bytes]) < 1:
         parser.error("numbers must be at least 1")
     return given

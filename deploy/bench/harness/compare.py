@@ -32,6 +32,8 @@ def run(given, directory, out):
     for scenario in ["a", "b"] if given.scenario == "all" else [given.scenario]:
         with ExitStack() as stack:
             targets = [stack.enter_context(side) for side in sides(given, directory / scenario, scenario)]
+            for target in targets if given.everysec else []:
+                configure(target, ["appendfsync everysec"])
             configure(targets[-1], given.set)
             fill(given, targets, out)
             warm_up(given, [(target, way()) for target in targets for way in target.ways().values()], out)

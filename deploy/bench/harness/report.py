@@ -71,9 +71,10 @@ def details(rows, out):
             runs = row[f"{side}_runs"]
             if not runs:
                 continue
-            print(f"\n{row['scenario']}, {row['command'].upper()}, pipeline {row['pipeline']}, {side}", file=out)
-            for name, used in runs[-1]["threads"].items():
-                print(f"  {name:<44}{used['cpu_micros_per_command']:>8.2f}{used['switches_per_command']:>9.3f}",
+            name = row.get("beside", side) if side == "redis" else side
+            print(f"\n{row['scenario']}, {row['command'].upper()}, pipeline {row['pipeline']}, {name}", file=out)
+            for thread, used in runs[-1]["threads"].items():
+                print(f"  {thread:<44}{used['cpu_micros_per_command']:>8.2f}{used['switches_per_command']:>9.3f}",
                       file=out)
 
 
