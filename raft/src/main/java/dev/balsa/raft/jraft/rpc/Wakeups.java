@@ -14,7 +14,7 @@ public final class Wakeups implements AutoCloseable {
 
     private Wakeups() {}
 
-    /** Keeps back what this thread passes to {@link #wake}, until {@link #close}. It must not wait for those it wakes. */
+    /** Keeps this thread's wake-ups back until {@link #close}. Meanwhile it must not wait for those it wakes. */
     public static Wakeups hold() {
         Wakeups own = OWN.get();
         own.held = true;

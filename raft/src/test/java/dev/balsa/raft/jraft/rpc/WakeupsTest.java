@@ -16,8 +16,12 @@ class WakeupsTest {
     private static final int MINUTE_MILLIS = 60_000;
 
     private final List<String> woken = new ArrayList<>();
-    private final Runnable log = () -> woken.add("log");
-    private final Runnable loop = () -> woken.add("loop");
+    private final Runnable log = wakes("log");
+    private final Runnable loop = wakes("loop");
+
+    private Runnable wakes(String name) {
+        return () -> woken.add(name);
+    }
 
     @Test
     void each_is_woken_once_at_the_end_of_a_hold_and_at_once_outside_of_it() {
