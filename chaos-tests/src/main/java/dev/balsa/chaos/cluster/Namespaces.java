@@ -45,6 +45,7 @@ public final class Namespaces implements Network, AutoCloseable {
     /** Whether this machine lets us. */
     public static boolean available() {
         String probe = "balsap" + ProcessHandle.current().pid();
+        quietly("ip", "netns", "del", probe);
         try {
             Shell.run("ip", "netns", "add", probe);
             // A container may be allowed the one and not the other.

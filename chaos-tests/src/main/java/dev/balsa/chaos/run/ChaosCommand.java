@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "",
             "In --out you find report.html (verdicts, throughput, latency, faults, pictures of what is wrong), one "
                     + "history for each workload in Jepsen's EDN (Knossos and Elle read it), and the nodes' logs.",
-            "Exit status: 0 nothing found, 1 something found (or undecided), 2 wrong arguments.",
+            "Exit status: 0 nothing found, 1 something found (or undecided), 2 wrong arguments or a second run.",
             "",
             "A planted bug (--bug) shows that the harness would see one:",
             "  stale-reads    reads do not ask whether their node still leads",
