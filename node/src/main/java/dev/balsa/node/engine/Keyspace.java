@@ -436,7 +436,7 @@ public final class Keyspace implements AutoCloseable {
             }
         }
         droppedBytes = dropped.isEmpty() ? 0 : droppedBytes;
-        return !slots.left().isEmpty() || !leaving.isEmpty() || (view == null && !dropped.isEmpty());
+        return slabs.trim(limit) || !slots.left().isEmpty() || !leaving.isEmpty() || view == null && !dropped.isEmpty();
     }
 
     /** Exact bytes of keys, values and tables. */

@@ -17,15 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * A page serves one size class (SizeClasses). Within it, blobs that were never handed out lie behind a bump mark, freed
  * ones are chained through their first four bytes. A class's pages with room form a ring; full pages are in no ring. A
- * page whose last blob is freed goes back to the pool of chunks, and its memory to the system (a few stay warm against
- * flapping). Blobs over 128 KiB take chunks of their own; memory is resident only as far as it was written.
+ * page whose last blob is freed goes back to the pool (Chunks), and its memory to the system with the next trim().
+ * Blobs over 128 KiB take chunks of their own; memory is resident only as far as it was written.
  *
  *     allocate   one ring head, one chained word or the bump mark        ~5 ns
  *     free       chunk from the reference, push on the page's chain      ~5 ns + the blob's cache line
- *     chunks     first fit over a bitmap of free chunks                  8,192 words for 32 GiB at worst, per 64 KiB
- *     page
- *     waste      <= 7 bytes a blob up to 512 bytes, <= 12.5 % above; partly filled pages (residentBytes - usedBytes)
- *     on top
+ *     new page   first fit over a bit set of free chunks                 8,192 words for 32 GiB
+ *     waste      <= 7 bytes a blob up to 512 bytes, <= 12.5 % above, and partly filled pages (heldBytes - usedBytes)
  *
  * Snapshots. Which blobs are younger than seal() (isFresh) is told by their page's birth epoch, without a byte in the
  * blob; of those that were put into holes of older pages, by a bit set that such a page has until unseal(). To leave
@@ -43,11 +41,11 @@ public final class Slabs implements AutoCloseable {
     /** The most that 32-bit references reach. */
     public static final long MAX_BYTES = (1L << 32) * UNIT_BYTES;
 
-    private static final int CHUNK_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = Chunks.BYTES;
     private static final int UNITS_PER_CHUNK_SHIFT = 13;
     private static final int SMALL_PAGE_CLASS_BYTES = 4 << 10;
     private static final int MEDIUM_PAGE_CHUNKS = 16;
-    private static final int WARM_MAX = 64;
+    private static final int WORK_OF_CHUNK = 16;
     private static final int SYSTEM_PAGE_BYTES = 4096;
 
     // What a chunk is, beside the class numbers of pages.
@@ -58,6 +56,7 @@ public final class Slabs implements AutoCloseable {
     private final AddressSpace space;
     private final MemorySegment memory;
     private final int chunksMax;
+    private final Chunks pool;
     private final @Nullable LiveBlobs live;
 
     // Per chunk; of a page with several chunks only the first one's entries count, the others name it in `previous`.
@@ -68,12 +67,6 @@ public final class Slabs implements AutoCloseable {
     private int[] chain = new int[64]; // first freed blob, 0 = none
     private int[] next = new int[64];
     private int[] previous = new int[64];
-
-    private long[] freeChunks = new long[1];
-    private int freeChunkCount;
-    private int top = 1; // chunks from here on were never used
-    private final int[] warm = new int[WARM_MAX];
-    private int warmCount;
 
     private final int[] rings = new int[SizeClasses.COUNT + 1]; // pages with room, allocated from; 0 = none
     private final FreshBlobs fresh = new FreshBlobs();
@@ -92,6 +85,7 @@ public final class Slabs implements AutoCloseable {
         chunksMax = (int) Math.max(2, Math.min(maxBytes, MAX_BYTES) / CHUNK_BYTES);
         space = AddressSpace.reserve((long) chunksMax * CHUNK_BYTES);
         memory = space.segment();
+        pool = new Chunks(space, chunksMax);
         live = checked ? new LiveBlobs() : null;
     }
 
@@ -148,6 +142,15 @@ public final class Slabs implements AutoCloseable {
         }
     }
 
+    /**
+     * Gives some memory of free pages back to the system; true: there is more.
+     *
+     * @param work how many blobs the caller would free in one go
+     */
+    public boolean trim(int work) {
+        return pool.trim(Math.ceilDiv(work, WORK_OF_CHUNK));
+    }
+
     /** Bytes that a blob has room for. */
     public long capacity(int ref) {
         int page = page(ref);
@@ -198,12 +201,12 @@ public final class Slabs implements AutoCloseable {
      * fragmentation.
      */
     public long heldBytes() {
-        return (long) (top - 1 - freeChunkCount) * CHUNK_BYTES;
+        return (long) pool.used() * CHUNK_BYTES;
     }
 
     /** Bytes that can be allocated at least, in small blobs. */
     public long roomBytes() {
-        return (long) (chunksMax - top + freeChunkCount) * CHUNK_BYTES;
+        return (long) (chunksMax - 1 - pool.used()) * CHUNK_BYTES;
     }
 
     /** Address space reserved. */
@@ -226,7 +229,7 @@ public final class Slabs implements AutoCloseable {
     public void prepare(long bytes, int more) {
         if (prepared == 0) {
             int chunks = (int) ((bytes + CHUNK_BYTES - 1) / CHUNK_BYTES);
-            if (chunksMax - top < chunks) {
+            if (pool.unused() < chunks) {
                 return;
             }
             prepared = take(chunks, bytes);
@@ -363,26 +366,11 @@ public final class Slabs implements AutoCloseable {
     // -- the pool of chunks -------------------------------------------------------------------------------------
 
     private int take(int chunks, long wantedBytes) {
-        if (chunks == 1 && warmCount > 0) {
-            int chunk = warm[--warmCount];
-            setFree(chunk, 1, false);
-            return chunk;
-        }
-        int found = freeChunkCount >= chunks ? firstFit(chunks) : 0;
-        if (found != 0) {
-            if (warmCount > 0) {
-                forgetWarm(found, chunks);
-            }
-            setFree(found, chunks, false);
-            return found;
-        }
-        if (chunksMax - top < chunks) {
+        int first = pool.take(chunks);
+        if (first == 0) {
             throw new OutOfSpaceException(wantedBytes, reservedBytes());
         }
-        ensureChunks(top + chunks);
-        int first = top;
-        top += chunks;
-        space.expect((long) top * CHUNK_BYTES);
+        ensureChunks(first + chunks);
         return first;
     }
 
@@ -392,55 +380,7 @@ public final class Slabs implements AutoCloseable {
         }
         Arrays.fill(kind, page, page + chunks, FREE);
         fresh.forget(page);
-        setFree(page, chunks, true);
-        if (chunks == 1 && warmCount < WARM_MAX) {
-            warm[warmCount++] = page;
-        } else {
-            space.giveBack((long) page * CHUNK_BYTES, (long) chunks * CHUNK_BYTES);
-        }
-    }
-
-    /** First of {@code count} neighbouring free chunks, or 0. */
-    private int firstFit(int count) {
-        int run = 0;
-        for (int word = 0; word < freeChunks.length; word++) {
-            long bits = freeChunks[word];
-            if (bits == 0) {
-                run = 0;
-                continue;
-            }
-            if (count == 1) {
-                return word * 64 + Long.numberOfTrailingZeros(bits);
-            }
-            for (int bit = 0; bit < 64; bit++) {
-                run = ((bits >>> bit) & 1) != 0 ? run + 1 : 0;
-                if (run == count) {
-                    return word * 64 + bit - count + 1;
-                }
-            }
-        }
-        return 0;
-    }
-
-    private void setFree(int first, int count, boolean free) {
-        for (int i = first; i < first + count; i++) {
-            if (free) {
-                freeChunks[i >> 6] |= 1L << i;
-            } else {
-                freeChunks[i >> 6] &= ~(1L << i);
-            }
-        }
-        freeChunkCount += free ? count : -count;
-    }
-
-    private void forgetWarm(int first, int count) {
-        int kept = 0;
-        for (int i = 0; i < warmCount; i++) {
-            if (warm[i] < first || warm[i] >= first + count) {
-                warm[kept++] = warm[i];
-            }
-        }
-        warmCount = kept;
+        pool.release(page, chunks);
     }
 
     private void ensureChunks(int count) {
@@ -455,7 +395,6 @@ public final class Slabs implements AutoCloseable {
         chain = Arrays.copyOf(chain, length);
         next = Arrays.copyOf(next, length);
         previous = Arrays.copyOf(previous, length);
-        freeChunks = Arrays.copyOf(freeChunks, (length + 63) / 64);
     }
 
     private static void check(boolean holds, String message) {

@@ -64,6 +64,7 @@ class SlabsTest {
                     expected -= slabs.capacity(blob.ref);
                     slabs.free(blob.ref);
                     sinceSeal.remove(blob.ref);
+                    slabs.trim(random.nextInt(40));
                 }
                 if (sealed && !blobs.isEmpty()) {
                     int any = blobs.get(random.nextInt(blobs.size())).ref;
@@ -116,7 +117,7 @@ class SlabsTest {
     }
 
     @Test
-    void what_was_freed_goes_back_to_the_system() throws IOException {
+    void what_was_freed_goes_back_to_the_system_in_steps() throws IOException {
         Assumptions.assumeTrue(Files.exists(SMAPS), "needs /proc");
         try (Slabs slabs = new Slabs(1L << 30, false)) {
             List<Integer> refs = new ArrayList<>();
@@ -132,6 +133,10 @@ class SlabsTest {
             assertThat(full - before).isGreaterThan(240L << 20);
             refs.forEach(slabs::free);
             slabs.free(large);
+            assertThat(residentBytes(slabs)).as("freeing waits for no system").isGreaterThanOrEqualTo(full);
+            assertThat(slabs.trim(2_560)).isTrue();
+            assertThat(full - residentBytes(slabs)).isBetween(5L << 20, 12L << 20);
+            assertThat(slabs.trim(Integer.MAX_VALUE)).isFalse();
             assertThat(full - residentBytes(slabs)).isGreaterThan(240L << 20);
         }
     }
