@@ -1,5 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private final AtomicReference<@Nullable Outgoing> top = new AtomicReference<>();
     private final AtomicLong waitingBytes = new AtomicLong();
+    /** Whether the loop has been asked to take them. */
+    private final AtomicBoolean announced = new AtomicBoolean();
 
     /** @return whether the outbox was empty */
     boolean add(Outgoing frame) {
@@ -26,8 +30,16 @@ final class Outbox {
         return before == null;
     }
 
+    /** Has {@code loop} run {@code drain}, which calls {@link #takeAll}, unless it is going to. */
+    void announce(Executor loop, Runnable drain) {
+        if (announced.compareAndSet(false, true)) {
+            loop.execute(drain);
+        }
+    }
+
     /** @return the frames in order, linked by {@code next}; their bytes still count until {@link #left} */
     @Nullable Outgoing takeAll() {
+        announced.set(false);
         Outgoing stack = top.getAndSet(null);
         Outgoing ordered = null;
         while (stack != null) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,8 +63,6 @@ final class Peer {
     private final Outbox outbox = new Outbox();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final Runnable drain = this::drain;
-    /** Whether the loop is going to drain the outbox at once. */
-    private final AtomicBoolean called = new AtomicBoolean();
 
     private volatile State state = State.IDLE;
     /** Whether an attempt under way may be expected to succeed: no other has failed since it was last up. */
@@ -157,20 +154,13 @@ final class Peer {
         boolean first = outbox.add(call);
         try {
             if (gatherNanos == 0 || outbox.waitingBytes() > GATHERED_BYTES_MAX) {
-                drainNow();
+                outbox.announce(loop, drain);
             } else if (first) {
                 var _ = loop.schedule(drain, gatherNanos, TimeUnit.NANOSECONDS);
             }
         } catch (RejectedExecutionException e) {
-            called.set(false);
             dropAfter(call);
             throw new ConnectionFailureException("closed", e);
-        }
-    }
-
-    private void drainNow() {
-        if (called.compareAndSet(false, true)) {
-            loop.execute(drain);
         }
     }
 
@@ -199,7 +189,6 @@ final class Peer {
 
     /** Takes what other threads have left and sends it, in one flush. */
     private void drain() {
-        called.set(false);
         Outgoing next = outbox.takeAll();
         if (state == State.IDLE && next != null) {
             connect();

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +40,6 @@ final class ServerConnection extends FrameDecoder implements Connection {
     private final Outbox outbox = new Outbox();
     private final Runnable drain = this::drain;
     private final Runnable wakeup = this::wake;
-    /** Whether the loop is going to drain the outbox. */
-    private final AtomicBoolean called = new AtomicBoolean();
     private final ConcurrentHashMap<String, Object> attributes = new ConcurrentHashMap<>();
     private final String remoteAddress;
 
@@ -173,16 +170,13 @@ final class ServerConnection extends FrameDecoder implements Connection {
 
     private void wake() {
         try {
-            if (called.compareAndSet(false, true)) {
-                channel.eventLoop().execute(drain);
-            }
+            outbox.announce(channel.eventLoop(), drain);
         } catch (RejectedExecutionException e) {
             LOG.debug("raft: the loop has ended, and with it the connection from {}", remoteAddress, e);
         }
     }
 
     private void drain() {
-        called.set(false);
         Outgoing next = outbox.takeAll();
         long bytes = 0;
         boolean active = channel.isActive();
