@@ -15,6 +15,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
@@ -33,6 +34,11 @@ public final class RespServer implements AutoCloseable {
     private static final String TOO_MANY = "ERR max number of clients reached";
     /** Beyond maxclients, for other processes of the cluster: clients here must not keep out those that are there. */
     private static final int LINKS_KEPT = 128;
+    /**
+     * New connections in one turn of the loop. Left to itself, Netty's epoll takes one: it guesses that no more are
+     * there. A loop with many clients has few turns, and who finds the system's queue full waits for a second.
+     */
+    private static final int ACCEPTED_MAX = 256;
     private static final int CLOSE_SECONDS = 5;
 
     private final Channel channel;
@@ -98,6 +104,9 @@ public final class RespServer implements AutoCloseable {
         return new ServerBootstrap()
                 .group(loops)
                 .option(ChannelOption.SO_BACKLOG, front.settings().tcpBacklog())
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
+                        .respectMaybeMoreData(false)
+                        .maxMessagesPerRead(ACCEPTED_MAX))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel client) {

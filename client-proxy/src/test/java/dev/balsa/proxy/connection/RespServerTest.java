@@ -6,6 +6,7 @@ import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.testkit.RawClient;
 import dev.balsa.testkit.Seed;
+import io.netty.channel.EventLoop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,26 @@ class RespServerTest {
             assertThat(client.call("INFO")).isEqualTo("+admin INFO");
             assertThat(client.call("SELECT 1")).isEqualTo("+OK");
             assertThat(client.call("GET a")).isEqualTo("$-1");
+        }
+    }
+
+    @Test
+    void all_who_have_connected_during_a_long_turn_are_taken_in_the_next() throws Exception {
+        List<RawClient> clients = new ArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(1, null)) {
+            int port = cluster.listen(Mode.PLAIN);
+            EventLoop loop = cluster.loops().next();
+            Future<Integer> afterOneTurn = loop.submit(() -> {
+                while (clients.size() < 100) {
+                    clients.add(new RawClient(port));
+                }
+                return loop.schedule(() -> cluster.front.clients().count(), 0, TimeUnit.NANOSECONDS);
+            }).get();
+            assertThat(afterOneTurn.get()).isEqualTo(100);
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
         }
     }
 
