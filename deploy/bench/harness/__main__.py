@@ -8,12 +8,15 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, paced, ramp, report, soak, spanning
+from harness import cold, compare, cost, datatypes, idle, large, machine, memory, moving, paced, ramp, report, scripts, soak, spanning
 from harness.targets import RedisTarget, TargetError
+from harness.tls import Certificate
 
 ROOT = Path(__file__).resolve().parents[3]
 # By option: what is measured instead of speed, and has a table of its own.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "cost": cost, "move": moving}
+# All that is measured instead of the speed of --commands; one at a time.
+KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold"]
 
 DESCRIPTION = """\
 Compares Balsa with redis-server on this machine. Both run at the same time; redis-benchmark loads them in turn
@@ -32,6 +35,8 @@ examples:
   bench --pipelines 16 --rounds 9        fewer points, more rounds
   bench --types                          lists, hashes, sets, sorted sets, streams, ...
   bench --types --commands zadd,zrank    some of them, by how their names begin
+  bench --scripts                        Lua
+  bench --tls --scenario a               with TLS and client certificates
   bench --idle --groups 3                what a cluster costs that nobody talks to
   bench --soak 30 --groups 1             half an hour of mixed load: memory, stalls, snapshots
   bench --cold --scenario a              the first commands after a start, beside Redis
@@ -75,6 +80,7 @@ def arguments():
     parser.add_argument("--types", action="store_true",
                         help="measure commands of the other data types, one process against one redis-server, "
                         "pipelines 1 and 16")
+    parser.add_argument("--scripts", action="store_true", help="measure Lua scripts, in the way of --types")
     parser.add_argument("--type-seconds", type=float, default=1.0,
                         help="length of a run of --types, as long as Redis takes (default: 1)")
     parser.add_argument("--cold", action="store_true",
@@ -117,6 +123,7 @@ def arguments():
                         help="a directive for Balsa, by CONFIG SET")
     parser.add_argument("--everysec", action="store_true",
                         help="all sides answer before their disks have a write (appendfsync everysec; scenario a)")
+    parser.add_argument("--tls", action="store_true", help="clients speak TLS and show a certificate (scenario a; needs openssl)")
     parser.add_argument("--self-test", action="store_true",
                         help="put a second redis-server in Balsa's place: ratios should be near 1.00")
     given = parser.parse_args()
@@ -124,7 +131,7 @@ def arguments():
         given.rounds = min(given.rounds, 2)
         given.requests //= 5
         given.warm_seconds = min(given.warm_seconds, 3)
-    if given.pipelines == "1,16,64" and (given.quick or given.types):
+    if given.pipelines == "1,16,64" and (given.quick or given.types or given.scripts):
         given.pipelines = "1,16"
     if given.keys is None and given.large:
         given.keys = 10_000_000 // (10 if given.quick else 1)
@@ -134,11 +141,17 @@ def arguments():
     if given.idle or given.soak:
         given.groups = given.groups or 3
     given.settle = [int(text) for text in given.settle.split(",")]
-    given.commands = (given.commands or ("" if given.types else "set,get")).lower().split(",")
+    given.commands = (given.commands or ("" if given.types or given.scripts else "set,get")).lower().split(",")
     if given.against_groups and given.scenario != "b":
         parser.error("--against-groups needs --scenario b")
-    if given.everysec and (given.scenario != "a" or given.types or given.cold or any(getattr(given, one) for one in OWN_TABLES)):
-        parser.error("--everysec needs --scenario a, and goes with no other kind of measurement")
+    kinds = ["--" + kind.replace("_", "-") for kind in KINDS if getattr(given, kind)]
+    if len(kinds) > 1:
+        parser.error(f"{' and '.join(kinds)} are measurements of their own: give one at a time")
+    for option in ("everysec", "tls"):
+        if getattr(given, option) and (given.scenario != "a" or kinds):
+            parser.error(f"--{option} needs --scenario a, and goes with no other kind of measurement")
+    if given.tls and "transaction" in given.commands:
+        parser.error("--tls measures redis-benchmark's tests, not transactions")
     if min(given.pipelines + [given.rounds, given.clients, given.requests, given.keys, given.value_bytes]) < 1:
         parser.error("numbers must be at least 1")
     return given
@@ -155,7 +168,9 @@ def main():
     facts = machine.facts(where, given)
     report.heading(facts, not given.idle, out)
     facts["load_average_at_start"] = machine.wait_for_quiet(given.wait_seconds, out)
+    ticks = machine.ticks()
     with tempfile.TemporaryDirectory(prefix="balsa-bench-", dir=where, ignore_cleanup_errors=True) as directory:
+        given.certificate = Certificate(Path(directory)) if given.tls else None
         if given.idle:
             results = idle.run(given, Path(directory), out)
             idle.table(results, given, out)
@@ -164,8 +179,9 @@ def main():
         elif chosen := [module for option, module in OWN_TABLES.items() if getattr(given, option)]:
             results = chosen[0].run(given, Path(directory), out)
             chosen[0].table(results, out)
-        elif given.types:
-            results = datatypes.run(given, Path(directory), out)
+        elif given.types or given.scripts:
+            cases = scripts.cases if given.scripts else datatypes.cases
+            results = datatypes.run(given, cases(given.value_bytes), Path(directory), out)
         elif given.memory:
             results = memory.run(given, Path(directory), out) if given.memory == "all" else []
             if results:
@@ -180,6 +196,7 @@ def main():
         else:
             results = compare.run(given, Path(directory), out)
             report.table(results, given, out)
+    facts["stolen_share"] = machine.stolen_share(ticks, out)
     facts["load_average_at_end"] = os.getloadavg()[0]
     if given.json:
         text = json.dumps({"machine": facts, "results": results}, indent=2)

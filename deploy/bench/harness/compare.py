@@ -31,7 +31,11 @@ def run(given, directory, out):
     rows = []
     for scenario in ["a", "b"] if given.scenario == "all" else [given.scenario]:
         with ExitStack() as stack:
-            targets = [stack.enter_context(side) for side in sides(given, directory / scenario, scenario)]
+            targets = sides(given, directory / scenario, scenario)
+            for target in targets:
+                if given.certificate:
+                    target.serve_tls(given.certificate)
+                stack.enter_context(target)
             for target in targets if given.everysec else []:
                 configure(target, ["appendfsync everysec"])
             configure(targets[-1], given.set)
@@ -64,7 +68,7 @@ def fill(given: Namespace, targets: list[Target], out: TextIO) -> None:
 
 def configure(target: Target, lines: list[str]) -> None:
     """A front passes CONFIG SET on to every node."""
-    with Client(list(target.ways().values())[-1]()) as client:
+    with Client(target.front_port()) as client:
         for line in lines:
             client.call("CONFIG", "SET", *line.split(maxsplit=1))
 
@@ -119,7 +123,7 @@ def point(given, targets, scenario, command, pipeline, out):
     redis, *valkey, balsa = targets
     ways = {scenario + way: (balsa, port) for way, port in balsa.ways().items()}
     loaded = {"redis" + way: (redis, port) for way, port in redis.ways().items()}
-    loaded.update({"valkey": (one, one.load_port) for one in valkey}, **ways)
+    loaded.update({"valkey": (one, one.ways()[""]) for one in valkey}, **ways)
     runs = {side: [] for side in loaded}
     error = {}
     for number in range(1, given.rounds + 1):
@@ -181,7 +185,8 @@ def load(given, port, command, pipeline, requests):
 
 
 def benchmark_words(given: Namespace, port: int, pipeline: int, requests: int, distinct: int) -> list[str]:
-    return ["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "-c", str(given.clients), "-P", str(pipeline), "-n", str(requests), "-r", str(distinct)]
+    words = ["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "-c", str(given.clients), "-P", str(pipeline), "-n", str(requests), "-r", str(distinct)]
+    return words + (given.certificate.client_words() if given.certificate else [])
 
 
 def run_benchmark(given, port, pipeline, requests, distinct, what):

@@ -18,14 +18,16 @@ RANDOM = "__rand_int__"  # redis-benchmark puts a number of twelve digits below 
 
 
 class Case:
-    """A command, what it needs to be there, and out of how many numbers redis-benchmark picks one."""
+    """A command, what it needs to be there, and out of how many numbers redis-benchmark picks one. A slow one
+    takes so long that pipelines change nothing, and is measured without."""
 
-    def __init__(self, name, words, load=(), distinct=SMALL, drains=None):
+    def __init__(self, name, words, load=(), distinct=SMALL, drains=None, slow=False):
         self.name = name
         self.words = words.split()
         self.load = load
         self.distinct = distinct
         self.drains = drains
+        self.slow = slow
 
 
 def member(i):
@@ -80,19 +82,18 @@ def cases(value_bytes):
              lambda: [["XADD", "stream:read", "*", "field", "value"]] * SMALL),
         Case("GEOSEARCH", "GEOSEARCH geo FROMLONLAT 15 45 BYRADIUS 50 km ASC", places),
         Case("BITCOUNT 1 MB", "BITCOUNT bits", lambda: [["SET", "bits", b"\x5a" * 1_000_000]]),
-        Case("SORT 10k", "SORT numbers", shuffled),
+        Case("SORT 10k", "SORT numbers", shuffled, slow=True),
         Case("SUNION 2 x 10k", "SUNION set:a set:b",
-             lambda: [*set_of("set:a", 0)(), *set_of("set:b", SMALL // 2)()]),
+             lambda: [*set_of("set:a", 0)(), *set_of("set:b", SMALL // 2)()], slow=True),
         Case("ZADD 1M", f"ZADD zset:large {RANDOM} member:{RANDOM}", scored("zset:large", LARGE), LARGE),
         Case("ZRANK 1M", f"ZRANK zset:large member:{RANDOM}", scored("zset:large", LARGE), LARGE),
         Case("ZRANGE 10 1M", "ZRANGE zset:large 500000 500009", scored("zset:large", LARGE), LARGE),
     ]
 
 
-def run(given, directory, out):
+def run(given, known, directory, out):
     """Rows, one for each command and pipeline."""
     rows = []
-    known = cases(given.value_bytes)
     wanted = [case for case in known if not given.commands or any(
         case.name.lower().startswith(text) for text in given.commands)]
     print("\n" + LINE.format("", "pipe", "redis", "balsa", "", "redis", "balsa", "redis", "balsa"), file=out)
@@ -109,7 +110,7 @@ def run(given, directory, out):
             for target in (redis, balsa):
                 progress(f"  filling {target.name} for {case.name}", out)
                 send(target.load_port(), case.load() if callable(case.load) else case.load)
-            for pipeline in given.pipelines:
+            for pipeline in [1] if case.slow else given.pipelines:
                 rows.append(point(given, redis, balsa, case, pipeline, out))
                 print(line(rows[-1]), file=out, flush=True)
     print(f"\nratio = balsa / redis in commands per second, medians of {given.rounds} rounds, run in turn; "
@@ -144,7 +145,7 @@ def point(given, redis, balsa, case, pipeline, out):
     rate = {}
     for side, target in sides.items():
         # Twice: by the first run's speed, the second one's length.
-        for count in (FIRST_COMMANDS // (20 if "10k" in case.name else 1), None):
+        for count in (FIRST_COMMANDS // (20 if case.slow else 1), None):
             requests = count or max(100, int(rate[side] * WARM_UP_SECONDS[side]))
             one = once(given, target, case, pipeline, requests)
             if "error" in one:

@@ -17,6 +17,8 @@ VALUE_BYTES = 64
 LONG_BYTES = 1_000_000
 LONG_REQUESTS = 2_000
 CONNECTIONS = 10_000
+BUSY = 1_000
+ARRIVALS = 3_000
 # Of run_elements' structures, those that grow to one large value.
 COLLECTIONS = ("member of a sorted set (16 bytes)", "member of a set (16 bytes)", "element of a list (16 bytes)")
 
@@ -62,6 +64,19 @@ def measure(given: Namespace, target: Target):
     yield f"GET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "get", 10, LONG_REQUESTS, LONG_BYTES)
     yield f"SET a second, {CONNECTIONS:,} connections", rate(target, "set", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
     yield f"GET a second, {CONNECTIONS:,} connections", rate(target, "get", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
+    yield f"new connections a second, beside {BUSY:,} busy ones", arrivals(target)
+
+
+def arrivals(target: Target) -> float:
+    """Clients that connect for one PING each, as PHP's do, while others keep the server busy."""
+    words = ["redis-benchmark", "-h", "127.0.0.1", "-p", str(target.load_port()), "-c", str(BUSY), "-P", "16", "-t", "get", "-l", "-n", "1000000000"]
+    with subprocess.Popen(words, stdout=subprocess.DEVNULL) as busy, Client(target.load_port(), timeout=600) as client:
+        try:
+            while busy.poll() is None and int(client.info("clients")["connected_clients"]) <= BUSY:
+                time.sleep(0.05)
+            return rate(target, "ping_mbulk", 100, ARRIVALS, VALUE_BYTES, "-k", "0")
+        finally:
+            busy.kill()
 
 
 def collections(given: Namespace, target: Target):
@@ -114,11 +129,11 @@ def wait(client: Client, *fields: str) -> None:
         time.sleep(0.05)
 
 
-def rate(target: Target, command: str, clients: int, requests: int, value_bytes: int) -> float:
+def rate(target: Target, command: str, clients: int, requests: int, value_bytes: int, *more: str) -> float:
     """Commands a second, by redis-benchmark."""
     said = subprocess.run(
         ["redis-benchmark", "-h", "127.0.0.1", "-p", str(target.load_port()), "-c", str(clients), "-n", str(requests), "-r", "100",
-         "-d", str(value_bytes), "-t", command, "--csv"], capture_output=True, text=True, check=True).stdout
+         "-d", str(value_bytes), "-t", command, "--csv", *more], capture_output=True, text=True, check=True).stdout
     return float(said.splitlines()[-1].split(",")[1].strip('"'))
 
 

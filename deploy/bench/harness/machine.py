@@ -5,8 +5,10 @@ import platform
 import subprocess
 import time
 from pathlib import Path
+from typing import TextIO
 
 QUIET_LOAD = 3.0
+STOLEN_SHARE_MAX = 0.05
 RAM_DISKS = {"tmpfs", "ramfs", "devtmpfs"}
 
 
@@ -74,6 +76,22 @@ def wait_for_quiet(seconds, out):
         print(f"WARNING: the load average is {load:.1f}. Other work takes CPU and disk from both servers: "
               "trust ratios a little and absolute numbers not at all.", file=out, flush=True)
     return load
+
+
+def ticks() -> tuple[int, int]:
+    """Since the start of this machine: how long its cores worked, and how long they would have, had the host let them."""
+    user, nice, system, _, _, interrupts, soft_interrupts, stolen = map(int, Path("/proc/stat").read_text().split()[1:9])
+    return user + nice + system + interrupts + soft_interrupts, stolen
+
+
+def stolen_share(before: tuple[int, int], out: TextIO) -> float:
+    """Of the time that a virtual machine wanted since then, how much went to others on its host."""
+    worked, stolen = (now - then for now, then in zip(ticks(), before))
+    share = stolen / max(1, worked + stolen)
+    if share >= STOLEN_SHARE_MAX:
+        print(f"WARNING: the host gave {share:.0%} of this machine's time to others. That costs most where threads wake each other: "
+              "measure again.", file=out)
+    return share
 
 
 def _cpu():

@@ -9,6 +9,7 @@ import time
 
 from harness import procfs
 from harness.resp import Client, ReplyError
+from harness.tls import Certificate
 
 START_SECONDS = 300
 STOP_SECONDS = 15
@@ -27,6 +28,13 @@ class Target:
         self.directory = directory / self.name
         self.directory.mkdir(parents=True)
         self.processes = []
+        self.tls_port = 0
+        self.tls_words = []
+
+    def serve_tls(self, certificate: Certificate) -> None:
+        """Before the start of a single server: it is loaded on one more port."""
+        self.tls_port = free_ports([0])[0]
+        self.tls_words = certificate.server_words(self.tls_port)
 
     def __enter__(self):
         try:
@@ -48,7 +56,11 @@ class Target:
 
     def ways(self):
         """The ports to load, by the ending of their names."""
-        return {"": self.load_port}
+        return {"": lambda: self.tls_port or self.load_port()}
+
+    def front_port(self) -> int:
+        """Where plain commands for the whole side go."""
+        return self.load_port()
 
     def launch(self, title, command, ready_port):
         """Starts a process in a process group of its own and waits until it answers PING."""
@@ -133,7 +145,7 @@ class RedisTarget(Target):
                 command += ["--appendonly", "yes", "--appendfsync", "always"]
             if i > 0:
                 command += ["--replicaof", "127.0.0.1", str(self.ports[0])]
-            self.launch(title, command, port)
+            self.launch(title, command + self.tls_words, port)
         deadline = time.monotonic() + START_SECONDS
         for port in self.ports[1:]:
             with Client(port) as client:
@@ -160,7 +172,7 @@ class BalsaServer(Target):
         data.mkdir(exist_ok=True)
         command = [str(self.launcher), "server", "--port", str(self.port), "--dir", str(data),
                    "--appendfsync", "always"]
-        self.launch("balsa", command, self.port)
+        self.launch("balsa", command + self.tls_words, self.port)
         wait_for_write(self.port)
 
     def load_port(self):
