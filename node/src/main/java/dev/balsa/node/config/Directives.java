@@ -58,7 +58,8 @@ public final class Directives {
             start("unixsocketperm", new Rights(), "0", "Rights of that file, as for chmod; 0: as the umask says."),
             start("unixsocketgroup", new Text(), "", "Group of that file; empty: that of the process."),
             start("tcp-backlog", new Whole(0, Integer.MAX_VALUE), "511",
-                    "Connections that wait to be accepted; the system may allow fewer."),
+                    "Connections that wait to be accepted; the system may allow fewer. "
+                            + "Raise it if thousands come at once."),
             start("io-threads", new Whole(1, 128), "1",
                     "Event loops. Each serves a part of the connections and of the groups."),
             start("io-transport", new Choice(IoTransport.NAMES), "auto",

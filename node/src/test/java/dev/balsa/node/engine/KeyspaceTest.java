@@ -230,6 +230,17 @@ class KeyspaceTest {
     }
 
     @Test
+    void housekeeping_gives_the_memory_of_a_long_string_back_two_megabytes_at_a_time() {
+        database.setRange(bytes("big"), 0, 3, 0, new byte[64 << 20], 0, 64 << 20);
+        database.remove(bytes("big"), 0, 3);
+        int slices = 1;
+        while (keyspace.reclaim(512)) {
+            slices++;
+        }
+        assertThat(slices).isBetween(30, 40);
+    }
+
+    @Test
     void a_large_value_is_copied_once_while_a_view_is_open() {
         byte[] large = new byte[8 << 20];
         large[0] = 'a';
