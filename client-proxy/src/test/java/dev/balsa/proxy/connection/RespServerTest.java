@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,11 +40,14 @@ class RespServerTest {
         try (FakeCluster cluster = new FakeCluster(1, null)) {
             int port = cluster.listen(Mode.PLAIN);
             EventLoop loop = cluster.loops().next();
-            Future<Integer> afterOneTurn = loop.submit(() -> {
+            CompletableFuture<Integer> afterOneTurn = new CompletableFuture<>();
+            loop.submit(() -> {
                 while (clients.size() < 100) {
                     clients.add(new RawClient(port));
                 }
-                return loop.schedule(() -> cluster.front.clients().count(), 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(
+                        () -> afterOneTurn.complete(cluster.front.clients().count()), 0, TimeUnit.NANOSECONDS);
+                return null;
             }).get();
             assertThat(afterOneTurn.get()).isEqualTo(100);
         } finally {
