@@ -156,11 +156,12 @@ def progress(text, out):
 
 
 def measured(given, target, port, command, pipeline, requests):
-    """One run, with what the servers used during it."""
+    """One run, with what the servers used for it."""
     before = target.usage()
     start = time.monotonic()
     result = load(given, port, command, pipeline, requests)
     seconds = time.monotonic() - start
+    target.finish()
     used = target.usage().since(before)
     if "error" in result:
         return {"error": result["error"] + target.last_complaints()}

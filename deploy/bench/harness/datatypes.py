@@ -175,6 +175,7 @@ def once(given, target, case, pipeline, requests):
     one = run_benchmark(given, target.load_port(), pipeline, requests, case.distinct, case.words)
     if "error" in one:
         return {"error": one["error"] + target.last_complaints()}
+    target.finish()
     one["cpu_micros_per_command"] = target.usage().since(before).cpu_micros / requests
     return one
 

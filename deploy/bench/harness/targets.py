@@ -13,6 +13,9 @@ from harness.tls import Certificate
 
 START_SECONDS = 300
 STOP_SECONDS = 15
+FINISH_SECONDS = 30
+LOOK_SECONDS = 0.15
+BUSY_SHARE = 0.25
 
 
 class TargetError(Exception):
@@ -96,6 +99,20 @@ class Target:
     def usage(self, precise: bool = False) -> procfs.Usage:
         return procfs.usage(self.names(), precise)
 
+    def finish(self) -> None:
+        """Waits for what a run has left to do, such as a snapshot or a rewrite of the log: the next side is not to pay for it."""
+        deadline = time.monotonic() + FINISH_SECONDS
+        while time.monotonic() < deadline:
+            before = self.usage()
+            time.sleep(LOOK_SECONDS)
+            busy = self.usage().since(before).micros_without_compiler > BUSY_SHARE * LOOK_SECONDS * 1e6
+            if not busy and not self.rewrites():
+                return
+
+    def rewrites(self) -> bool:
+        """Whether a child process is at work, which may only be waiting for the disk."""
+        return False
+
     def rss_bytes(self):
         return procfs.rss_bytes(self.names())
 
@@ -156,6 +173,9 @@ class RedisTarget(Target):
 
     def load_port(self):
         return self.ports[0]
+
+    def rewrites(self) -> bool:
+        return len(self.names()) > len(self.processes)
 
 
 class BalsaServer(Target):
