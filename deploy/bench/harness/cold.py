@@ -28,8 +28,7 @@ def point(given: Namespace, directory: Path, scenario: str, command: str, pipeli
             begun = time.monotonic()
             with make(given, directory / f"{scenario}-{command}-{pipeline}-{number}", scenario) as target:
                 started = time.monotonic() - begun
-                port = list(target.ways().values())[-1]
-                one = compare.measured(given, target, port(), command, pipeline, row["requests"])
+                one = compare.measured(given, target, target.front_port(), command, pipeline, row["requests"])
                 if side == "redis":
                     row["beside"] = target.name
             if "error" in one:

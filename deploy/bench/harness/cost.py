@@ -24,7 +24,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
             # One snapshot more or less would be a percent.
             compare.configure(target, ["snapshot-log-bytes 4gb"])
         compare.fill(given, [first, second], out)
-        compare.warm_up(given, [(target, port(target)) for target in (first, second)], out)
+        compare.warm_up(given, [(target, target.front_port()) for target in (first, second)], out)
         rows = []
         for line in given.cost:
             for command in given.commands:
@@ -35,14 +35,10 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
         return rows
 
 
-def port(target: Target) -> int:
-    return list(target.ways().values())[-1]()
-
-
 def half(given: Namespace, changed: Target, plain: Target, line: str, command: str, pipeline: int) -> dict[str, Any]:
     """Ratios of the server with the directive to the one without. DIR in its value stands for a directory of that server."""
     name, value = line.split(maxsplit=1)
-    with Client(port(changed)) as client:
+    with Client(changed.front_port()) as client:
         before = client.call("CONFIG", "GET", name)
     if not before:
         raise TargetError(f"there is no directive {name}")
@@ -50,7 +46,7 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
     requests = compare.asked(given, command, pipeline)
     # What it does once is not what it costs: a first copy, buffers that fill, code that is compiled.
     time.sleep(1)
-    ports = [port(changed), port(plain)]
+    ports = [changed.front_port(), plain.front_port()]
 
     def load(at: int) -> dict[str, Any]:
         one = compare.load(given, at, command, pipeline, requests)
@@ -65,7 +61,7 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
         begun = changed.usage(precise=True), plain.usage(precise=True)
         pairs = [list(both.map(load, ports)) for _ in range(given.rounds)]
     used = [target.usage(precise=True).since(usage) for target, usage in zip((changed, plain), begun)]
-    with Client(port(changed)) as client:
+    with Client(changed.front_port()) as client:
         client.call("CONFIG", "SET", name, before[1])
     return {"cpu": used[0].micros_without_compiler / used[1].micros_without_compiler, "threads": [one.threads for one in used],
             **{key: statistics.median(one[key] / other[key] for one, other in pairs) for key in ("per_second", "p99_millis")}}

@@ -91,7 +91,7 @@ def measure(given: Namespace, target: Target, command: str, pipeline: int) -> di
     with ExitStack() as stack:
         stack.enter_context(target)
         ready = time.monotonic()
-        load = stack.enter_context(Load(given, list(target.ways().values())[-1](), command, pipeline))
+        load = stack.enter_context(Load(given, target.front_port(), command, pipeline))
         first = load.shown(ready)
         if isinstance(target, RedisTarget):
             seconds = SHOWN_SECONDS[-1]
