@@ -31,11 +31,11 @@
 
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.32</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <preact.version>10.27.2</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -65,6 +65,7 @@
     <plugin.resources.version>3.3.1</plugin.resources.version>
     <plugin.dependency.version>3.8.1</plugin.dependency.version>
     <plugin.protobuf.version>3.10.2</plugin.protobuf.version>
+    <plugin.git.version>9.2.0</plugin.git.version>
     <plugin.clean.version>3.4.1</plugin.clean.version>
     <plugin.install.version>3.1.4</plugin.install.version>
     <plugin.deploy.version>3.1.4</plugin.deploy.version>
@@ -72,10 +73,15 @@
     <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx1g -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
     <!-- The machine that tests find. Some modules say another one, so that nothing depends on where it runs. -->
     <surefire.machine/>
-    <!-- So many processes share the tests of a module. Those of chaos-tests have the machine for themselves. -->
+    <!-- So many processes share the tests of a module. The chaos tier always has the machine for itself. -->
     <surefire.forks>2</surefire.forks>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
+    <!-- Test tiers: see docs/testing.md. The profile of another tier turns the unit tier off. -->
+    <unit.skip>${skipTests}</unit.skip>
+    <unit.excluded>integration,chaos,nightly</unit.excluded>
+    <unit.strict>true</unit.strict>
+    <skipTests>false</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -178,6 +184,8 @@
         </plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>${plugin.resources.version}</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>${plugin.dependency.version}</version></plugin>
+        <!-- Records the commit for the version string, without needing a git program. -->
+        <plugin><groupId>io.github.git-commit-id</groupId><artifactId>git-commit-id-maven-plugin</artifactId><version>${plugin.git.version}</version></plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
@@ -191,30 +199,12 @@
             <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-restricted</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidParam:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <!-- javac ends before the optimising compiler pays. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -230,6 +220,16 @@
               <BALSA_JAVA_OPTS>-XX:TieredStopAtLevel=1</BALSA_JAVA_OPTS>
             </environmentVariables>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <configuration>
+                <skipTests>${unit.skip}</skipTests>
+                <excludedGroups>${unit.excluded}</excludedGroups>
+                <systemPropertyVariables><balsa.tier.unit>${unit.strict}</balsa.tier.unit></systemPropertyVariables>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>
@@ -249,14 +249,142 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <executions>
-          <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
-          <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>integration</id>
+      <properties><unit.skip>true</unit.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>integration</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>integration</groups>
+                  <reportsDirectory>${project.build.directory}/surefire-reports/integration</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>chaos</id>
+      <properties><unit.skip>true</unit.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>chaos</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>chaos</groups>
+                  <forkCount>1</forkCount>
+                  <reportsDirectory>${project.build.directory}/surefire-reports/chaos</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Every test of every tier, with new seeds and longer runs. -->
+    <profile>
+      <id>nightly</id>
+      <properties><unit.skip>true</unit.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>nightly</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <systemPropertyVariables>
+                    <balsa.seed>new</balsa.seed>
+                    <balsa.seeds>2000</balsa.seeds>
+                    <balsa.chaos.seconds>1200</balsa.chaos.seconds>
+                    <balsa.fuzz.seconds>300</balsa.fuzz.seconds>
+                  </systemPropertyVariables>
+                  <reportsDirectory>${project.build.directory}/surefire-reports/nightly</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A test that is selected by name runs whatever its tier. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.excluded/>
+        <unit.strict>false</unit.strict>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- Error Prone and NullAway, on sources and tests. They make compilation about four times slower. -->
+    <profile>
+      <id>lint</id>
+      <activation><property><name>env.CI</name><value>true</value></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidParam:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
+              <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

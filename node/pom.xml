@@ -22,6 +22,24 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>io.github.git-commit-id</groupId>
+        <artifactId>git-commit-id-maven-plugin</artifactId>
+        <executions><execution><goals><goal>revision</goal></goals></execution></executions>
+        <configuration>
+          <dotGitDirectory>${project.parent.basedir}/.git</dotGitDirectory>
+          <failOnNoGitDirectory>false</failOnNoGitDirectory>
+          <abbrevLength>8</abbrevLength>
+          <gitDescribe><skip>true</skip></gitDescribe>
+          <generateGitPropertiesFile>true</generateGitPropertiesFile>
+          <generateGitPropertiesFilename>${project.build.outputDirectory}/dev/balsa/node/observe/build.properties</generateGitPropertiesFilename>
+          <includeOnlyProperties>
+            <property>^git.build.version$</property>
+            <property>^git.commit.id.abbrev$</property>
+            <property>^git.dirty$</property>
+          </includeOnlyProperties>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
@@ -30,6 +48,21 @@
               <annotationProcessorPaths combine.children="append">
                 <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
               </annotationProcessorPaths>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The launcher puts all of lib on the class path, so jars of earlier versions must not stay there. -->
+            <id>remove-old-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${project.build.directory}/lib</directory></fileset></filesets>
             </configuration>
           </execution>
         </executions>

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The node that keeps backups dies, and the next one goes on with its log: no new copy, and no moment is missing. */
+@Integration
 class BackupsGoOnTest {
     private static final int CLIENTS = 2;
     private static final int TIMEOUT_MILLIS = 10_000;

@@ -1,10 +1,10 @@
 package dev.balsa.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.balsa.chaos.cluster.BlockDisk;
 import dev.balsa.chaos.cluster.Clocks;
+import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.nemesis.Fault;
 import dev.balsa.chaos.nemesis.Faults;
 import dev.balsa.chaos.run.Incident;
@@ -12,9 +12,12 @@ import dev.balsa.chaos.run.Plan;
 import dev.balsa.chaos.run.Result;
 import dev.balsa.chaos.run.Runner;
 import dev.balsa.chaos.workload.Workloads;
+import dev.balsa.testkit.Chaos;
+import dev.balsa.testkit.Prerequisites;
 import dev.balsa.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A short round of everything, as {@code balsa chaos} does it, and bugs that such rounds must see. The seed chooses
  * operations and faults; how the processes go about it differs each time. Longer with {@code -Dbalsa.chaos.seconds}.
  */
+@Chaos
 class ChaosRoundTest {
     private static final long SEED = Seed.of(ChaosRoundTest.class) & 0xffffffffL;
     private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", 45);
@@ -37,15 +41,17 @@ class ChaosRoundTest {
 
     @Test
     void all_workloads_hold_through_all_faults() throws Exception {
-        // With wrong clocks nothing can be said of when keys die.
-        List<Fault> faults = Faults.all().stream().filter(fault -> !fault.bendsTime()).toList();
-        assertHolds(run(light(), faults, SECONDS, ""));
+        Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
+        // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
+        assertHoldsThroughEach(light(), Faults.all().stream().filter(fault -> !fault.bendsTime()).toList(), SECONDS);
     }
 
     @Test
     void wrong_clocks_harm_nothing_but_time() throws Exception {
-        assumeThat(Clocks.available()).as("needs libfaketime").isTrue();
-        assertHolds(run(light(), Faults.named(List.of("clock", "kill-leader")), CLOCK_SECONDS, ""));
+        Prerequisites.require(Clocks.available(), "libfaketime");
+        Stream<Fault> clocks = Faults.all().stream().filter(Fault::bendsTime);
+        assertHoldsThroughEach(light(), Stream.concat(clocks, Faults.named(List.of("kill-leader")).stream()).toList(),
+                CLOCK_SECONDS);
     }
 
     @Test
@@ -58,6 +64,14 @@ class ChaosRoundTest {
 
     private static List<String> light() {
         return Workloads.names().stream().filter(name -> !HEAVY.contains(name)).toList();
+    }
+
+    private void assertHoldsThroughEach(List<String> workloads, List<Fault> faults, int seconds) throws Exception {
+        Result result = run(workloads, faults, true, seconds, "");
+        System.out.println("faults injected: " + result.injected());
+        assertThat(result.injected()).as(result.plan().command())
+                .containsOnlyKeys(faults.stream().map(Fault::name).toList());
+        assertHolds(result);
     }
 
     private static void assertHolds(Result result) {
@@ -75,14 +89,19 @@ class ChaosRoundTest {
 
     @Test
     void writes_that_wait_for_no_disk_are_caught() throws Exception {
-        assumeThat(BlockDisk.available()).as("needs root, for disks that lose power").isTrue();
+        Prerequisites.require(BlockDisk.available(), "root, for disks that lose power");
         Result result = run(List.of("set", "register"), Faults.named(List.of("power-all")), BUG_SECONDS, "no-fsync");
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
     private Result run(List<String> workloads, List<Fault> faults, int seconds, String bug) throws Exception {
-        Plan plan = new Plan(3, 2, seconds, workloads, faults, 5, 12, 1, SEED, bug, directory, List.of(), null,
-                null);
+        return run(workloads, faults, false, seconds, bug);
+    }
+
+    private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int seconds, String bug)
+            throws Exception {
+        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, 5, 12, 1, SEED, bug, directory, List.of(),
+                null, null);
         System.out.println(plan.command());
         return new Runner(plan, System.out::println).run();
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Chaos;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * A node's files are damaged while it is down and clients write to the others: a torn tail is cut off, anything else is
  * named and refused, and a node whose directory was moved away is a full member again without a hand.
  */
+@Chaos
 class DamageTest extends ThreeNodes {
     /** Records of a segment begin behind its header's page. */
     private static final int RECORDS_START = 4096;

@@ -3,12 +3,13 @@ package dev.balsa.chaos;
 import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.Nightly;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,17 +19,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Leaders die, stand still, are cut off and hand over under clients of a proxy that never connect again and never
- * repeat anything: each write has its one reply, and has happened once. {@code -Dbalsa.kills=100} takes as many.
+ * repeat anything: each write has its one reply, and has happened once. {@code -Dbalsa.kills} sets their number.
  */
-@EnabledIfSystemProperty(named = "balsa.kills", matches = "[0-9]+", disabledReason = "by hand: -Dbalsa.kills=100")
+@Nightly
 class FailoverPauseTest {
-    private static final int LEADERS = Integer.getInteger("balsa.kills", 4);
+    private static final int LEADERS = Integer.getInteger("balsa.kills", 100);
     private static final int CLIENTS = Integer.getInteger("balsa.clients", 50);
     private static final int PIPELINE = 8;
     private static final int TIMEOUT_MILLIS = 120_000;
@@ -48,7 +48,7 @@ class FailoverPauseTest {
 
     @Test
     void no_client_of_a_proxy_sees_more_than_a_pause_and_every_write_happens_once() throws Exception {
-        assumeTrue(Namespaces.available(), "needs root, for partitions");
+        Prerequisites.require(Namespaces.available(), "root, for partitions");
         try (Namespaces network = Namespaces.create(3);
                 TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1,
                         "spread-leaders-after-millis 0")) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Chaos;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Three processes, fifty clients that remember what was acknowledged, and kill -9. */
+@Chaos
 class FailoverTest extends ThreeNodes {
     /** How often the leader is killed; {@code -Dbalsa.kills=10} for a median worth quoting. */
     private static final int KILLS = Integer.getInteger("balsa.kills", 3);

@@ -2,7 +2,6 @@ package dev.balsa.chaos;
 
 import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.client.RespSocket;
@@ -10,6 +9,8 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.SmallDisk;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Chaos;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each node has a small disk of its own, and something else fills it to the last byte while clients write. No node is
  * started again.
  */
+@Chaos
 class FullDiskTest {
     private static final int DISK_MEBIBYTES = 96;
 
@@ -38,7 +40,7 @@ class FullDiskTest {
 
     @BeforeEach
     void three_nodes_serve_under_load() throws IOException {
-        assumeThat(SmallDisk.available()).as("needs root, to mount small disks").isTrue();
+        Prerequisites.require(SmallDisk.available(), "root, to mount small disks");
         for (int i = 1; i <= 3; i++) {
             disks.add(SmallDisk.mount(directory.resolve("node" + i), DISK_MEBIBYTES));
         }

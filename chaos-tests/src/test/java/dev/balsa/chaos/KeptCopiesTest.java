@@ -8,7 +8,9 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.RandomCommands;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A stock redis-server follows three groups, and backups are kept, while every command runs, money moves between the
  * groups, and leaders and the keeper of backups are killed. {@code -Dbalsa.copies.seconds=3600} is an hour of it.
  */
+@Integration
 class KeptCopiesTest {
     private static final int SECONDS = Integer.getInteger("balsa.copies.seconds", 10);
     private static final int NODES = Integer.getInteger("balsa.copies.nodes", 3);
@@ -204,7 +207,7 @@ class KeptCopiesTest {
         assertThat(moment.find()).as(said).isTrue();
         Path loaded = directory.resolve("loaded");
         String dump = loaded.resolve("dump.rdb").toString();
-        assertThat(new ProcessBuilder("redis-check-rdb", dump).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start().waitFor()).isZero();
         try (RedisServer redis = RedisServer.start(loaded)) {
             String keys = digest(redis);
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {

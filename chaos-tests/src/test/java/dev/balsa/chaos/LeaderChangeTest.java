@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.Chaos;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When leaders stand still, die and hand over, only connections whose own write has an unknown outcome may close. */
+@Chaos
 class LeaderChangeTest {
     private static final int READERS = 6;
     private static final int TIMEOUT_MILLIS = 30_000;

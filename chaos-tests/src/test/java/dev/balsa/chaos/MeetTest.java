@@ -8,15 +8,18 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.clients.Tool;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** redis-cli adds a server to a cluster, and a node dies meanwhile: while clients write. */
+@Integration
 class MeetTest extends ThreeNodes {
     @Test
     void an_empty_server_joins_when_redis_cli_says_so_and_one_with_data_does_not() throws Exception {
-        Tool.require("redis-cli");
+        Prerequisites.program("redis-cli");
         // As any node of it, but nobody has told it of the others.
         NodeProcess.Ports own = cluster.addNode(cluster.node(1)).ports();
         Process server = Cli.start(directory.resolve("server.log"), List.of(), "server", "--bind", own.host(),

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.cluster.NodeProcess;
-import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.node.cli.Balsa;
+import dev.balsa.testkit.Integration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A node dies, another one takes its place, and then one that leads is taken out: while clients write. */
+@Integration
 class NodesComeAndGoTest extends ThreeNodes {
     @Test
     void a_dead_node_is_replaced_and_a_leader_removed_and_nothing_is_lost() throws Exception {

@@ -3,7 +3,6 @@ package dev.balsa.chaos;
 import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.Namespaces;
@@ -11,6 +10,8 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.run.ChaosCommand;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Chaos;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -24,17 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes in network namespaces of their own, and a leader that is cut off from the others but not from its
  * clients.
  */
+@Chaos
 class PartitionTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
     @Test
     void a_leader_cut_off_answers_nothing_stale_and_nothing_acknowledged_is_lost() throws Exception {
-        boolean available = Namespaces.available();
-        if (!available) {
-            System.out.println("PartitionTest skipped: no root or no iproute2 here, so no network namespaces");
-        }
-        assumeTrue(available);
+        Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
         try (Namespaces network = Namespaces.create(3);
                 TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
@@ -45,7 +43,7 @@ class PartitionTest {
 
     @Test
     void a_second_run_is_refused_and_leaves_the_network_of_the_first_alone() throws Exception {
-        assumeTrue(Namespaces.available());
+        Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
         try (Namespaces network = Namespaces.create(3)) {
             Process second = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-cp",
                     System.getProperty("java.class.path"), ChaosCommand.class.getName(), "--time", "1s", "--out",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.testkit.Integration;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,15 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
  * one machine takes (files open at once: 10,100 in this process, 5,200 in a node), at 100,000 messages a second to
  * subscribers: 8 µs of CPU each in the nodes and 3 to 5 in the reading thread, so 1.2 of two cores. There the worst
  * came after 47.5 and 131 ms beside other work, and queues form when that takes more than the rest.
- * {@code -Dbalsa.io.transport=io_uring} for the nodes' sockets. With {@code -Dbalsa.redis=<port>} the same is asked of
+ * {@code -Dbalsa.io.transport=io_uring} for the nodes' sockets. With {@code -Dbalsa.redis.port=<port>} the same is asked of
  * a redis-server there, to see what the machine and this test's one reading thread take.
  */
+@Integration
 class PublishFanoutTest {
     private static final int SUBSCRIBERS = Integer.getInteger("balsa.subscribers", 1_000);
     private static final int SECONDS = Integer.getInteger("balsa.seconds", 3);
     /** The JVMs are cold in the first seconds: those count for nothing. */
     private static final int WARM_UP_SECONDS = Integer.getInteger("balsa.warmup.seconds", 2);
-    private static final int REDIS_PORT = Integer.getInteger("balsa.redis", 0);
+    private static final int REDIS_PORT = Integer.getInteger("balsa.redis.port", 0);
     /** Asked for on a machine that does nothing else. */
     private static final int WORST_MILLIS = Integer.getInteger("balsa.worst.millis", Integer.MAX_VALUE);
     private static final String TRANSPORT = "io-transport " + System.getProperty("balsa.io.transport", "auto");

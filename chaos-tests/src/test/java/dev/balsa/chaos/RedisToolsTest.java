@@ -9,6 +9,8 @@ import dev.balsa.chaos.clients.Tool;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people type who know Redis Cluster: redis-cli looks at it, a replica takes over, a dead node is forgotten. */
+@Integration
 class RedisToolsTest {
     private static final Pattern SLOTS_OF_A_MASTER = Pattern.compile("\\| (\\d+) slots \\|");
 
@@ -29,7 +32,7 @@ class RedisToolsTest {
 
     @Test
     void redis_cli_checks_and_changes_a_cluster_whose_slots_move_and_nothing_is_lost() throws Exception {
-        Tool.require("redis-cli");
+        Prerequisites.program("redis-cli");
         try (TestCluster cluster = TestCluster.create(directory, 3, 2);
                 AcknowledgedWrites writes =
                         new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 3 + 1).ports())) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
+import dev.balsa.testkit.Integration;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that ask for gigabytes and do not read, and clients that stop in the middle of a command, cost the others
  * nothing.
  */
+@Integration
 class SlowReaderTest {
     private static final int VALUE_BYTES = 1_000_000;
     private static final int REQUESTS = 400;

@@ -8,6 +8,7 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import io.netty.channel.EventLoopGroup;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A front that runs a command over several groups ends after each of its steps; the test speaks in its place. Nothing
  * stays on loan, and what was settled takes effect as a whole.
  */
+@Integration
 class KeysOnLoanTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int GROUPS = 2;

@@ -11,6 +11,7 @@ import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.segment.LogRecord;
 import dev.balsa.raft.segment.RecordType;
 import dev.balsa.raft.segment.SegmentLogReader;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A directory of the first version stays one that it can read, until the level is raised. */
+@Integration
 class LevelTest {
     /** The only flag of entries that the first version knows. */
     private static final int FIRST_FLAGS = 1;

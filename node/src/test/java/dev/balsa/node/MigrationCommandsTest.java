@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The words of Redis 8.4 and Valkey 9 move slots. One node leads two groups, so the smaller one gets them. */
+@Integration
 class MigrationCommandsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -7,6 +7,7 @@ import dev.balsa.node.cli.LocalNode;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import io.netty.channel.EventLoopGroup;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A proxy loses its links to nodes, and leaders hand over, and none of its clients hears of it. */
+@Integration
 class ResumedWritesTest {
     private static final String HOST = "127.0.0.1";
     private static final Duration PATIENCE = Duration.ofMinutes(2);

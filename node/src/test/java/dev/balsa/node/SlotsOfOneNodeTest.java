@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Slots move between the two groups of a node. The keys a, b and c are in the slots 15495, 3300 and 7365. */
+@Integration
 class SlotsOfOneNodeTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     /** Some milliseconds of a core in the slot of its key. */

@@ -1,19 +1,13 @@
 package dev.balsa.testkit;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
-/**
- * A redis-server in a process of its own, to compare with; it saves when it is told to. {@code -Dbalsa.redis=PATH}
- * takes another than the installed one.
- */
+/** A {@link Reference} server in its own process, Redis 7.2 by default. It saves only on request. */
 public final class RedisServer implements AutoCloseable {
-    private static final Path BINARY = Path.of(System.getProperty("balsa.redis", "/usr/bin/redis-server"));
     private static final int END_SECONDS_MAX = 10;
 
     private final Process process;
@@ -24,25 +18,25 @@ public final class RedisServer implements AutoCloseable {
         this.port = port;
     }
 
-    /** Skips a test that cannot do without. */
+    /** Declares Redis 7.2 as a {@linkplain Prerequisites prerequisite} of the calling test. */
     public static void require() {
-        Assumptions.assumeTrue(isInstalled(), "redis-server is not installed");
+        String _ = Reference.REDIS_7_2.program("server");
     }
 
-    public static boolean isInstalled() {
-        return Files.isExecutable(BINARY);
+    public static RedisServer start(Path directory, String... options) throws IOException {
+        return start(Reference.REDIS_7_2, directory, options);
     }
 
     /**
-     * Starts one; where there is none, the test is skipped.
+     * Starts a server.
      *
      * @param directory where its files lie, {@code redis.log} among them
      * @param options of the command line, {@code --name value}
      */
-    public static RedisServer start(Path directory, String... options) throws IOException {
-        require();
+    public static RedisServer start(Reference reference, Path directory, String... options) throws IOException {
+        String binary = reference.program("server");
         int port = Ports.free();
-        List<String> command = new ArrayList<>(List.of(BINARY.toString(), "--port", "" + port, "--bind", "127.0.0.1",
+        List<String> command = new ArrayList<>(List.of(binary, "--port", "" + port, "--bind", "127.0.0.1",
                 "--save", "", "--dir", directory.toString(), "--enable-debug-command", "yes"));
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -24,7 +24,7 @@ final class AtLoanStep implements Breakage {
         wires.lay(step);
         List<NodeProcess> nodes = wires.await(step, LOOKS);
         if (nodes == null) {
-            return "nobody came to " + step;
+            throw new FaultMissedException("no process reached " + step);
         }
         if (nodes.isEmpty()) {
             return (kills ? new KilledProxy().inject(arena, random) : "proxy") + ", " + step;

@@ -41,11 +41,11 @@ final class AtMoveStep implements Breakage {
         Whom whom = Whom.values()[turn % Whom.values().length];
         Wires wires = new Wires(arena);
         wires.lay(step);
-        String ordered = new MovedSlots().inject(arena, random);
+        String ordered = MovedSlots.request(arena, random).line();
         List<NodeProcess> held = wires.await(step, LOOKS);
         try {
             if (held == null || held.isEmpty()) {
-                return "nobody came to " + step + "; " + ordered;
+                throw new FaultMissedException("no process reached " + step + "; " + ordered);
             }
             NodeProcess victim = victim(arena, held.getFirst(), whom, step);
             harm.to(victim, arena);

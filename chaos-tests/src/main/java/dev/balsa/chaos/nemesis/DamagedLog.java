@@ -33,7 +33,7 @@ final class DamagedLog implements Breakage {
             files = all.filter(Files::isRegularFile).filter(DamagedLog::holdsData).sorted().toList();
         }
         if (files.isEmpty()) {
-            return Victims.names(List.of(victim)) + ", nothing to damage";
+            throw new FaultMissedException(Victims.names(List.of(victim)) + " has no file to damage");
         }
         Path file = files.get(random.nextInt(files.size()));
         long offset = random.nextLong(Math.max(1, Math.min(Files.size(file), 64 << 10)));

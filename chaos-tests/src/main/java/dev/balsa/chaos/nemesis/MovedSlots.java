@@ -10,6 +10,14 @@ import java.util.Random;
 final class MovedSlots implements Breakage {
     @Override
     public String inject(Arena arena, Random random) {
+        Operator.Said said = request(arena, random);
+        if (!said.done()) {
+            throw new FaultMissedException(said.line());
+        }
+        return said.line();
+    }
+
+    static Operator.Said request(Arena arena, Random random) {
         NodeProcess asked = arena.leader(random);
         int first = random.nextInt(Slots.COUNT);
         String slots = first + "-" + Math.min(Slots.COUNT - 1, first + 1 + random.nextInt(Slots.COUNT / 3));
@@ -17,11 +25,15 @@ final class MovedSlots implements Breakage {
             ClusterMap map = Operator.report(asked).map();
             List<ClusterMap.Group> others =
                     map.groups().stream().filter(group -> !group.equals(map.groupOf(first))).toList();
-            return others.isEmpty() ? "there is no other group" : slots + ": " + Operator.cluster(asked, "move", slots,
-                    "--to", Integer.toString(others.get(random.nextInt(others.size())).id())).line();
+            if (others.isEmpty()) {
+                return new Operator.Said(false, "there is no other group");
+            }
+            Operator.Said said = Operator.cluster(asked, "move", slots,
+                    "--to", Integer.toString(others.get(random.nextInt(others.size())).id()));
+            return new Operator.Said(said.done(), slots + ": " + said.line());
         } catch (IllegalStateException hit) {
             // Another fault was there first.
-            return slots + ": " + hit.getMessage();
+            return new Operator.Said(false, slots + ": " + hit.getMessage());
         }
     }
 

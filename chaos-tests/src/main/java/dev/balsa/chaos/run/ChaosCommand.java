@@ -93,6 +93,10 @@ public final class ChaosCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private List<String> faults;
 
+    @Option(names = "--every-fault",
+            description = "Continue past --time until each fault has been injected, and fail if one was not.")
+    private boolean everyFault;
+
     @Option(names = "--journey",
             description = "Instead of --faults: the cluster is upgraded, gets two nodes more and twice the groups, "
                     + "each node is replaced, and it shrinks again, while one node at a time is killed, paused or cut "
@@ -207,7 +211,7 @@ public final class ChaosCommand implements Callable<Integer> {
             }
             String date = LocalDateTime.now(ZoneId.systemDefault())
                     .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-            return new Plan(nodes, groups, seconds(), names, chosen, clients, rate, mebibytesMax,
+            return new Plan(nodes, groups, seconds(), names, chosen, everyFault, clients, rate, mebibytesMax,
                     seed == null ? System.nanoTime() & 0xffffffffL : seed, bug,
                     out == null ? Path.of("chaos-" + date) : out, directives, travel(), given());
         } catch (IllegalArgumentException wrong) {
@@ -266,6 +270,10 @@ public final class ChaosCommand implements Callable<Integer> {
         for (Incident incident : result.incidents()) {
             text.append('\n').append(incident.title()).append(": ")
                     .append(incident.evidence().replace("\n", "\n    "));
+        }
+        text.append("\nFaults injected: ").append(result.injected());
+        if (!result.notInjected().isEmpty()) {
+            text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
         }
         result.troubles().forEach(trouble -> text.append("\nCould not be done: ").append(trouble));
         return text.append("\nReport: ").append(result.plan().out().resolve("report.html").toAbsolutePath())

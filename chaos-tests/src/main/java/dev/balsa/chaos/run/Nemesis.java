@@ -5,6 +5,7 @@ import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.nemesis.Arena;
 import dev.balsa.chaos.nemesis.Fault;
+import dev.balsa.chaos.nemesis.FaultMissedException;
 import dev.balsa.chaos.nemesis.Journey;
 import java.io.IOException;
 import java.time.Instant;
@@ -28,6 +29,7 @@ final class Nemesis implements Runnable, Journey.Stage {
 
     private final Arena arena;
     private final List<Fault> faults;
+    private final Coverage coverage;
     private final List<Recorder> recorders;
     private final Random random;
     private final Consumer<String> progress;
@@ -36,9 +38,11 @@ final class Nemesis implements Runnable, Journey.Stage {
     private final Calm calm = new Calm(Instant.now());
     private boolean stop;
 
-    Nemesis(Arena arena, List<Fault> faults, List<Recorder> recorders, long seed, Consumer<String> progress) {
+    Nemesis(Arena arena, List<Fault> faults, Coverage coverage, List<Recorder> recorders, long seed,
+            Consumer<String> progress) {
         this.arena = arena;
         this.faults = List.copyOf(faults);
+        this.coverage = coverage;
         this.recorders = List.copyOf(recorders);
         this.random = new Random(seed);
         this.progress = progress;
@@ -68,8 +72,9 @@ final class Nemesis implements Runnable, Journey.Stage {
         List<Fault> bag = new ArrayList<>();
         long lastCalm = System.nanoTime();
         try {
-            while (!faults.isEmpty() && rest(1_000 + random.nextInt(CALM_MILLIS_MAX))) {
-                if (System.nanoTime() - lastCalm > CALM_EVERY_NANOS) {
+            while (!faults.isEmpty() && rest(calmMillis())) {
+                List<Fault> pending = coverage.pending();
+                if (pending.isEmpty() && System.nanoTime() - lastCalm > CALM_EVERY_NANOS) {
                     progress.accept("nothing, for " + LONG_CALM_MILLIS / 1_000 + " s");
                     rest(LONG_CALM_MILLIS);
                     lastCalm = System.nanoTime();
@@ -77,7 +82,7 @@ final class Nemesis implements Runnable, Journey.Stage {
                 }
                 if (bag.isEmpty()) {
                     // Every fault has its turn before one comes again.
-                    bag.addAll(faults);
+                    bag.addAll(pending.isEmpty() ? faults : pending);
                     Collections.shuffle(bag, random);
                 }
                 calm.ends(Instant.now());
@@ -87,25 +92,38 @@ final class Nemesis implements Runnable, Journey.Stage {
                 if (another && !(chosen.getFirst().destroys() && bag.getLast().destroys())) {
                     chosen.add(bag.removeLast());
                 }
-                for (Fault fault : chosen) {
-                    if (fault.destroys() && !arena.awaitWhole(WHOLE_MAX_SECONDS)) {
-                        // The data of a majority must never be gone: that is no fault that anything could stand.
-                        progress.accept("without " + fault.name() + " this time: not every node has its data back");
-                        continue;
-                    }
-                    inject(fault);
-                }
-                rest(BROKEN_MILLIS_MIN + random.nextInt(BROKEN_MILLIS_MAX - BROKEN_MILLIS_MIN));
-                for (Fault fault : chosen.reversed()) {
-                    heal(fault);
-                }
-                // A slow machine takes its time to start nodes: one that is always broken shows nothing.
-                arena.awaitAnswer(ANSWER_MAX_SECONDS);
-                chosen.forEach(fault -> note("heal-" + fault.name(), "a node serves"));
+                injectAndHeal(chosen);
                 calm.begins(Instant.now());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The pauses are short until every required fault has been injected. */
+    private int calmMillis() {
+        return 1_000 + (coverage.pending().isEmpty() ? random.nextInt(CALM_MILLIS_MAX) : 0);
+    }
+
+    private void injectAndHeal(List<Fault> chosen) throws InterruptedException {
+        List<Fault> hit = new ArrayList<>();
+        for (Fault fault : chosen) {
+            if (fault.destroys() && !arena.awaitWhole(WHOLE_MAX_SECONDS)) {
+                // No system survives the loss of a majority's data.
+                progress.accept("without " + fault.name() + " this time: not every node has its data back");
+            } else if (inject(fault)) {
+                hit.add(fault);
+            }
+        }
+        rest(BROKEN_MILLIS_MIN + random.nextInt(BROKEN_MILLIS_MAX - BROKEN_MILLIS_MIN));
+        for (Fault fault : chosen.reversed()) {
+            heal(fault);
+        }
+        // A slow machine takes its time to start nodes: one that is always broken shows nothing.
+        arena.awaitAnswer(ANSWER_MAX_SECONDS);
+        for (Fault fault : chosen) {
+            note("heal-" + fault.name(), "a node serves");
+            coverage.record(fault, hit.contains(fault));
         }
     }
 
@@ -123,7 +141,7 @@ final class Nemesis implements Runnable, Journey.Stage {
 
     @Override
     public void suffer(Fault fault) throws InterruptedException {
-        inject(fault);
+        coverage.record(fault, inject(fault));
         rest(BROKEN_MILLIS_MIN + random.nextInt(BROKEN_MILLIS_MAX / 2));
         heal(fault);
     }
@@ -133,15 +151,21 @@ final class Nemesis implements Runnable, Journey.Stage {
         progress.accept(what);
     }
 
-    private void inject(Fault fault) throws InterruptedException {
+    /** @return whether the fault hit a target */
+    private boolean inject(Fault fault) throws InterruptedException {
         note(fault.name(), "begins");
         try {
             String what = fault.inject(arena, random);
             note(fault.name(), what);
             progress.accept(fault.name() + ": " + what);
+            return true;
+        } catch (FaultMissedException missed) {
+            note(fault.name(), "missed: " + missed.getMessage());
+            progress.accept(fault.name() + " missed: " + missed.getMessage());
         } catch (IOException | IllegalStateException e) {
             trouble(fault.name(), e);
         }
+        return false;
     }
 
     private void heal(Fault fault) throws InterruptedException {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups Raft groups that the slots are spread over
  * @param seconds how long clients work while things break
  * @param workloads by name
+ * @param everyFault whether the run continues past {@code seconds} until each fault has been injected
  * @param clients of each workload
  * @param rate operations a second of each client, at most
  * @param mebibytesMax how large the values of the workload {@code large} are at most
@@ -28,6 +29,7 @@ public record Plan(
         int seconds,
         List<String> workloads,
         List<Fault> faults,
+        boolean everyFault,
         int clients,
         int rate,
         int mebibytesMax,
@@ -83,7 +85,7 @@ public record Plan(
                 + " --time " + seconds + "s --workload " + String.join(",", workloads)
                 + (travel != null ? travel.options() : " --faults " + (faults.isEmpty() ? "none"
                         : String.join(",", faults.stream().map(Fault::name).toList())))
-                + " --clients " + clients + " --rate " + rate
+                + (everyFault ? " --every-fault" : "") + " --clients " + clients + " --rate " + rate
                 + (workloads.contains("large") ? " --value-max " + mebibytesMax : "")
                 + (bug.isEmpty() ? "" : " --bug " + bug)
                 + String.join("", directives.stream().map(line -> " --set '" + line + "'").toList())

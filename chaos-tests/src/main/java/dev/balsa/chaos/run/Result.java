@@ -3,7 +3,11 @@ package dev.balsa.chaos.run;
 import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
+import dev.balsa.chaos.nemesis.Fault;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What came of a run. Immutable.
@@ -11,9 +15,10 @@ import java.util.List;
  * @param digests one line if the replicas' states differ at the end; empty if they are the same
  * @param incidents what nobody did
  * @param troubles faults that could not be done
+ * @param injected how often each fault hit a target
  */
-public record Result(
-        Plan plan, List<Part> parts, String digests, List<Incident> incidents, List<String> troubles) {
+public record Result(Plan plan, List<Part> parts, String digests, List<Incident> incidents, List<String> troubles,
+        Map<String, Integer> injected) {
     /** One workload of it. */
     public record Part(String workload, String promise, History history, Verdict verdict, Verdict service,
             Availability.Figures figures) {}
@@ -22,11 +27,18 @@ public record Result(
         parts = List.copyOf(parts);
         incidents = List.copyOf(incidents);
         troubles = List.copyOf(troubles);
+        injected = Collections.unmodifiableMap(new TreeMap<>(injected));
+    }
+
+    /** Returns the names of the planned faults that never hit a target. */
+    public List<String> notInjected() {
+        return plan.faults().stream().map(Fault::name).filter(name -> !injected.containsKey(name)).toList();
     }
 
     /** Whether nothing was found, nothing is undecided, and everything recovered. */
     public boolean good() {
         return digests.isEmpty() && (plan.travel() == null || troubles.isEmpty())
+                && (!plan.everyFault() || notInjected().isEmpty())
                 && incidents.stream().allMatch(Incident::excused)
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }

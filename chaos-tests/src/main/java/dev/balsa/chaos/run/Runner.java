@@ -28,9 +28,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Does what a plan says. Owned by one thread. */
@@ -206,14 +208,16 @@ public final class Runner {
         for (Clients clients : all) {
             clients.first();
         }
-        Nemesis nemesis = new Nemesis(arena, possible, all.stream().map(Clients::recorder).toList(), plan.seed(),
-                progress);
+        Coverage coverage = new Coverage(plan.everyFault() ? possible : List.of());
+        Nemesis nemesis = new Nemesis(arena, possible, coverage, all.stream().map(Clients::recorder).toList(),
+                plan.seed(), progress);
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
         Thread breaking = Thread.ofPlatform().daemon().name("nemesis")
                 .start(plan.travel() == null ? nemesis : () -> nemesis.travel(plan.groups(), plan.seconds()));
         Pressure pressure = new Pressure();
-        work(all, pressure, breaking);
+        work(all, pressure, second -> plan.travel() != null ? breaking.isAlive()
+                : second <= plan.seconds() || breaking.isAlive() && !coverage.pending().isEmpty());
         nemesis.stop();
         breaking.join();
         cluster.startAll();
@@ -231,7 +235,7 @@ public final class Runner {
         if (clocks == null && plan.given() == null) {
             incidents.addAll(Incident.leaders(cluster, nemesis.calm(), pressure));
         }
-        return judge(all, digests, incidents, nemesis.troubles());
+        return judge(all, digests, incidents, nemesis.troubles(), coverage.injected());
     }
 
     private static Arena.Connections connections(List<Clients> all) {
@@ -261,13 +265,13 @@ public final class Runner {
         return possible;
     }
 
-    private void work(List<Clients> all, Pressure pressure, Thread breaking) throws InterruptedException {
-        for (int second = 1; plan.travel() == null ? second <= plan.seconds() : breaking.isAlive(); second++) {
+    private void work(List<Clients> all, Pressure pressure, IntPredicate continues) throws InterruptedException {
+        for (int second = 1; continues.test(second); second++) {
             Thread.sleep(1_000);
             pressure.look();
             if (second % 10 == 0) {
                 int ops = all.stream().mapToInt(clients -> clients.recorder().size()).sum() / 2;
-                progress.accept(second + " s" + (plan.travel() == null ? " of " + plan.seconds() : "") + ", "
+                progress.accept(second + " s" + (second <= plan.seconds() ? " of " + plan.seconds() : "") + ", "
                         + ops + " operations");
             }
         }
@@ -293,8 +297,8 @@ public final class Runner {
         return String.join(" | ", said);
     }
 
-    private Result judge(List<Clients> all, String digests, List<Incident> incidents, List<String> troubles)
-            throws IOException {
+    private Result judge(List<Clients> all, String digests, List<Incident> incidents, List<String> troubles,
+            Map<String, Integer> injected) throws IOException {
         List<Result.Part> parts = new ArrayList<>();
         for (Clients clients : all) {
             History history = clients.recorder().history();
@@ -306,7 +310,7 @@ public final class Runner {
             parts.add(new Result.Part(clients.kind().name(), clients.kind().promise(), history, verdict,
                     availability.check(history), Availability.figures(history)));
         }
-        Result result = new Result(plan, parts, digests, incidents, troubles);
+        Result result = new Result(plan, parts, digests, incidents, troubles, injected);
         Files.writeString(plan.out().resolve("report.html"), ReportPage.of(result));
         return result;
     }

@@ -2,6 +2,7 @@ package dev.balsa.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 abstract class BenchmarkScenarios extends ClientScenarios {
     @BeforeEach
     void redis_benchmark_is_installed() {
-        Tool.require("redis-benchmark");
+        Prerequisites.program("redis-benchmark");
     }
 
     @Test

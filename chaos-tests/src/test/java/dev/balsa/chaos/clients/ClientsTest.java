@@ -1,5 +1,6 @@
 package dev.balsa.chaos.clients;
 
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clients that people use, one kind after the other, against one cluster of three processes with three groups. */
+@Integration
 class ClientsTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;

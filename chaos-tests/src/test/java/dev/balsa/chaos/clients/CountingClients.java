@@ -1,6 +1,7 @@
 package dev.balsa.chaos.clients;
 
 import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.testkit.Prerequisites;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -23,7 +24,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.opentest4j.TestAbortedException;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
@@ -58,16 +58,11 @@ public final class CountingClients implements AutoCloseable {
         List<String> addresses = seeds.stream().map(NodeProcess.Ports::clusterAddress).toList();
         // Debian's: another one in the path does not see its libraries.
         String python = "/usr/bin/python3";
-        if (Files.isExecutable(Path.of(python))
-                && Tool.run("", List.of(python, "-c", "import redis.cluster")).status() == 0) {
-            program("redis-py", List.of(python, "src/test/masters/counting.py"), addresses);
-        }
-        try {
-            NodePackages.install();
-            program("ioredis", List.of("node", NodePackages.program("counting.cjs")), addresses);
-        } catch (TestAbortedException notHere) {
-            // It has said why.
-        }
+        Prerequisites.require(Files.isExecutable(Path.of(python))
+                && Tool.run("", List.of(python, "-c", "import redis.cluster")).status() == 0, "python3-redis");
+        program("redis-py", List.of(python, "src/test/masters/counting.py"), addresses);
+        NodePackages.install();
+        program("ioredis", List.of("node", NodePackages.program("counting.cjs")), addresses);
     }
 
     private void count(String name, ToLongFunction<String> incr) {

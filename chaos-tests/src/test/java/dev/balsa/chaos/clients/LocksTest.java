@@ -4,6 +4,7 @@ import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.testkit.Integration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +31,7 @@ import org.redisson.config.Config;
  * Redisson's locks, which are scripts, while the leader is killed: never more holders than may be, and it goes on. A
  * semaphore without leases need not: who took a permit and had his connection closed before he knew has it for good.
  */
+@Integration
 class LocksTest {
     private static final int CLIENTS = 3;
     private static final int THREADS = 3;

@@ -1,9 +1,13 @@
 package dev.balsa.chaos.clients;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,10 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The programs of {@code src/test/npm} with their packages. Without Node or a registry their tests are skipped.
- * Stateless.
- */
+/** Installs the programs of {@code src/test/npm} and their packages. */
 final class NodePackages {
     private static final Path SOURCE = Path.of("src/test/npm");
     private static final Path INSTALLED = Path.of("target/npm");
@@ -30,22 +31,29 @@ final class NodePackages {
     }
 
     /** As package-lock.json says; what is there already stays. */
-    static void install() throws IOException, InterruptedException {
-        Tool.require("node");
-        Tool.require("npm");
-        String version = Tool.run("", List.of("node", "--version")).output().strip();
-        boolean old = version.matches("v1?\\d\\..*");
-        if (old) {
-            System.out.println("skipped: node " + version + " is too old for the packages");
-        }
-        assumeTrue(!old, "node " + version + " is too old");
+    static synchronized void install() throws IOException, InterruptedException {
         Files.createDirectories(INSTALLED);
+        // Test classes in other JVMs install into the same directory.
+        try (FileChannel file = FileChannel.open(INSTALLED.resolve("install.lock"), CREATE, WRITE);
+                FileLock _ = file.lock()) {
+            installLocked();
+        }
+    }
+
+    private static void installLocked() throws IOException, InterruptedException {
+        Prerequisites.program("node");
+        Prerequisites.program("npm");
+        String version = Tool.run("", List.of("node", "--version")).output().strip();
+        Prerequisites.require(!version.matches("v1?\\d\\..*"), "Node.js 20 or later, not " + version);
         Path lock = INSTALLED.resolve("package-lock.json");
         boolean same = Files.exists(lock) && Files.isDirectory(INSTALLED.resolve("node_modules"))
                 && Files.mismatch(lock, SOURCE.resolve("package-lock.json")) < 0;
         try (Stream<Path> files = Files.list(SOURCE)) {
             for (Path file : files.toList()) {
-                Files.copy(file, INSTALLED.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                Path copy = INSTALLED.resolve(file.getFileName());
+                if (!Files.exists(copy) || Files.mismatch(file, copy) >= 0) {
+                    Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+                }
             }
         }
         if (same) {
@@ -57,10 +65,7 @@ final class NodePackages {
         if (result.status() != 0) {
             Files.delete(lock);
         }
-        if (unobtainable) {
-            System.out.println("skipped: npm gets no packages: " + result.output());
-        }
-        assumeTrue(!unobtainable, "npm gets no packages");
+        Prerequisites.require(!unobtainable, "an npm registry: " + result.output());
         assertThat(result.status()).as(result.output()).isZero();
     }
 }

@@ -1,9 +1,9 @@
 package dev.balsa.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ abstract class ProgramScenarios extends ClientScenarios {
 
     @Test
     void phpredis() throws Exception {
-        Tool.require("php");
+        Prerequisites.program("php");
         requireLibrary(List.of("php", "-r", "exit(class_exists('RedisCluster') ? 0 : 1);"), "php-redis");
         passes(List.of("php", SOURCE.resolve("phpredis.php").toString()));
     }
@@ -55,11 +55,7 @@ abstract class ProgramScenarios extends ClientScenarios {
     }
 
     private static void requireLibrary(List<String> probe, String name) throws IOException, InterruptedException {
-        boolean there = Tool.run("", probe).status() == 0;
-        if (!there) {
-            System.out.println("skipped: " + name + " is not installed");
-        }
-        assumeTrue(there, name + " is not installed");
+        Prerequisites.require(Tool.run("", probe).status() == 0, name);
     }
 
     private void passes(List<String> program) throws IOException, InterruptedException {

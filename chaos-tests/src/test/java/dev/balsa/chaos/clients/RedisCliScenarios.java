@@ -3,6 +3,7 @@ package dev.balsa.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ abstract class RedisCliScenarios extends ClientScenarios {
 
     @BeforeEach
     void redis_cli_is_installed() {
-        Tool.require("redis-cli");
+        Prerequisites.program("redis-cli");
     }
 
     @Test

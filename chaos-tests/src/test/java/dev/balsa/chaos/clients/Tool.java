@@ -3,12 +3,9 @@ package dev.balsa.chaos.clients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Assumptions;
 
 /** A program of Redis's own, run to its end. Stateless. */
 public final class Tool {
@@ -26,18 +23,6 @@ public final class Tool {
         List<String> lines() {
             return output.lines().toList();
         }
-    }
-
-    /** Skips the test, with a printed reason, where the program is not installed. */
-    public static void require(String program) {
-        boolean installed = false;
-        for (String directory : System.getenv("PATH").split(":", -1)) {
-            installed |= Files.isExecutable(Path.of(directory, program));
-        }
-        if (!installed) {
-            System.out.println("skipped: " + program + " is not installed");
-        }
-        Assumptions.assumeTrue(installed, program + " is not installed");
     }
 
     /** @param input what the program reads from its standard input */

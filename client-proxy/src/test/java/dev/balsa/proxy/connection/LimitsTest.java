@@ -11,6 +11,7 @@ import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -240,6 +241,7 @@ class LimitsTest {
         }
     }
 
+    @Integration
     @Test
     void two_thousand_idle_connections_cost_little() throws IOException {
         assumeThat(ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class).getMaxFileDescriptorCount())

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.RequestMemory;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -112,6 +113,7 @@ class LongRequestsTest {
         }
     }
 
+    @Integration
     @Test
     void a_transaction_may_be_as_long_as_a_command_and_counts_like_one() throws IOException {
         long longest = memory().longestBytes();

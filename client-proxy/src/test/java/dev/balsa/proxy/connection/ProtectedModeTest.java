@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Clients that come from an address of this machine that is not its own to itself, as those of others do. */
+@Integration
 class ProtectedModeTest {
     private final FakeCluster cluster = new FakeCluster(1, null);
     private final InetAddress outside;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Several connections of both protocol versions subscribe, publish and ask at random, here and at a redis-server: after
  * every step each connection has got the same. The seed is printed; -Dbalsa.seed=... replays it.
  */
+@Integration
 class PubSubDifferentialTest {
     private static final int CONNECTIONS = 5;
     private static final int STEPS = Integer.getInteger("balsa.requests", 4_000);

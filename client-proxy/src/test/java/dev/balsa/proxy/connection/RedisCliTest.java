@@ -1,14 +1,13 @@
 package dev.balsa.proxy.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,15 +15,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The client that everybody has. */
+@Integration
 class RedisCliTest {
-    private static final Path REDIS_CLI = Path.of("/usr/bin/redis-cli");
 
     private final FakeCluster cluster = new FakeCluster(3, null);
     private int port;
 
     @BeforeEach
     void listen() throws IOException {
-        assumeThat(Files.isExecutable(REDIS_CLI)).isTrue();
         port = cluster.listen(Mode.PLAIN);
     }
 
@@ -34,7 +32,7 @@ class RedisCliTest {
     }
 
     private String run(String input, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(REDIS_CLI.toString(), "-p", Integer.toString(port)));
+        List<String> command = new ArrayList<>(List.of(Prerequisites.program("redis-cli"), "-p", Integer.toString(port)));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var in = process.getOutputStream()) {

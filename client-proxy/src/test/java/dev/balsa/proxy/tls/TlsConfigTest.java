@@ -3,9 +3,10 @@ package dev.balsa.proxy.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.proxy.tls.TlsConfig.Identity;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Prerequisites;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What files may hold, and what is said of those that cannot be used. */
 class TlsConfigTest {
-    static final Path OPENSSL = Path.of("/usr/bin/openssl");
 
     @TempDir
     private Path files;
@@ -111,11 +111,11 @@ class TlsConfigTest {
         assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA")).hasMessageContaining("none that is safe");
     }
 
+    @Integration
     @Test
     void keys_are_read_in_every_form_that_openssl_writes() throws Exception {
-        assumeTrue(Files.isExecutable(OPENSSL));
         // The first form is written on request only by those that have another.
-        assumeTrue(openssl(List.of("version")).startsWith("OpenSSL 3"));
+        Prerequisites.require(openssl(List.of("version")).startsWith("OpenSSL 3"), "OpenSSL 3");
         for (List<String> key : List.of(
                 List.of("genrsa", "-traditional", "2048"),
                 List.of("genrsa", "2048"),
@@ -131,9 +131,9 @@ class TlsConfigTest {
         }
     }
 
+    @Integration
     @Test
     void an_encrypted_key_needs_its_password() throws Exception {
-        assumeTrue(Files.isExecutable(OPENSSL));
         Files.writeString(files.resolve("hidden.key"), openssl(List.of("pkcs8", "-topk8", "-in", file("node.key"),
                 "-passout", "pass:secret")));
         use("node.crt", "hidden.key", "secret", "ca.crt");
@@ -142,9 +142,9 @@ class TlsConfigTest {
         assertSays("tls-key-file-pass is missing", "node.crt", "hidden.key", "ca.crt");
     }
 
+    @Integration
     @Test
     void a_key_in_a_form_that_java_does_not_read_comes_with_the_command_that_writes_it_anew() throws Exception {
-        assumeTrue(Files.isExecutable(OPENSSL));
         for (List<String> form : List.of(
                 List.of("pkcs8", "-topk8", "-scrypt"),
                 List.of("pkcs8", "-topk8", "-v2", "camellia-256-cbc"),
@@ -158,16 +158,16 @@ class TlsConfigTest {
         }
     }
 
+    @Integration
     @Test
     void certificates_of_the_throwaway_authority_please_a_strict_verifier() throws Exception {
-        assumeTrue(Files.isExecutable(OPENSSL));
         String said = openssl(List.of("verify", "-x509_strict", "-CAfile", file("ca.crt"), "-verify_ip", "10.0.0.1",
                 file("node.crt")));
         assertThat(said).contains("node.crt: OK");
     }
 
     static String openssl(List<String> arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(OPENSSL.toString()));
+        List<String> command = new ArrayList<>(List.of(Prerequisites.program("openssl")));
         command.addAll(arguments);
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -2,12 +2,12 @@ package dev.balsa.proxy.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.tls.TlsConfig.Identity;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import io.netty.handler.ssl.ClientAuth;
@@ -111,9 +111,9 @@ class TlsTest {
         return ((X509Certificate) certificates[0]).getSerialNumber();
     }
 
+    @Integration
     @Test
     void a_certificate_of_ed25519_serves_clients_that_have_one_too() throws Exception {
-        assumeTrue(Files.isExecutable(TlsConfigTest.OPENSSL));
         String key = TlsConfigTest.openssl(List.of("genpkey", "-algorithm", "ed25519"));
         Files.writeString(files.resolve("ed.key"), key);
         Files.writeString(files.resolve("ed.crt"), TlsConfigTest.openssl(

@@ -45,7 +45,9 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path directory = Files.createTempDirectory("balsa-train");
+        // The launcher names a directory that it removes even if this process is killed.
+        Path parent = Path.of(System.getProperty("balsa.train.dir", System.getProperty("java.io.tmpdir")));
+        Path directory = Files.createTempDirectory(parent, "balsa-train");
         try {
             UpFiles files = UpFiles.open(
                     new UpOptions(NODES, 1, freePort(PORT_FIRST), "127.0.0.1", directory, false, false));

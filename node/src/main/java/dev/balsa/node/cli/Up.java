@@ -35,6 +35,7 @@ final class Up implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Thread> watches = new ArrayList<>();
     private final EventLoopGroup loops;
+    private final BackgroundTraining training;
     private final CountDownLatch stop = new CountDownLatch(1);
     private @Nullable Proxy front;
     private boolean closed;
@@ -45,6 +46,7 @@ final class Up implements AutoCloseable {
         this.options = files.options();
         this.files = files;
         this.board = new UpBoard(out, options.groups());
+        this.training = new BackgroundTraining(board::say);
         this.configs = files.configs();
         this.loops = RespServer.newLoops(1, configs.getFirst().ioTransport());
     }
@@ -87,6 +89,7 @@ final class Up implements AutoCloseable {
             board.plain("metrics    http://127.0.0.1:" + httpPort + "/metrics, of node i on port " + httpPort + "+i");
         }
         board.tellChanges();
+        training.startIfRequested();
     }
 
     /**
@@ -164,6 +167,7 @@ final class Up implements AutoCloseable {
             return;
         }
         closed = true;
+        training.close();
         watches.forEach(Thread::interrupt);
         if (front != null) {
             front.close();

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class UpStart {
     private static final long PERIOD_MILLIS = 50;
-    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** So much work is a step forward; a node that only waits for others does less in a minute. */
     private static final long STEP_SECONDS = 5;

@@ -4,43 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.cli.error.UserError;
-import java.io.BufferedReader;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.S3Server;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A bucket of a server that computes each signature itself, with AWS' own code: moto, where Python has it. */
+/** A bucket of a server that computes each signature itself, with AWS' own code. */
+@Integration
 class SignedBucketTest {
     private static final int LARGE_BYTES = 11 << 20;
 
-    private static Process server;
+    private static S3Server server;
     private static Map<String, String> environment;
 
     @BeforeAll
-    static void start() throws IOException, URISyntaxException {
-        Path script = Path.of(Objects.requireNonNull(SignedBucketTest.class.getResource("/s3server.py")).toURI());
-        server = new ProcessBuilder("python3", script.toString()).redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        BufferedReader out = server.inputReader(StandardCharsets.US_ASCII);
-        String line = out.readLine();
-        Assumptions.assumeTrue(line != null, "python3 has no moto and boto3");
-        String[] words = line.split(" ", -1);
-        environment = Map.of("AWS_ENDPOINT_URL", "http://127.0.0.1:" + words[0], "AWS_ACCESS_KEY_ID", words[1],
-                "AWS_SECRET_ACCESS_KEY", words[2]);
+    static void start() throws IOException {
+        server = new S3Server();
+        environment = server.environment();
     }
 
     @AfterAll
     static void stop() {
-        server.destroyForcibly();
+        if (server != null) {
+            server.close();
+        }
     }
 
     private static void put(Store store, String name, byte[] bytes) throws IOException {

@@ -5,6 +5,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The server is 7.0, whose texts differ: they are compared as 7.2 has them. The seed is printed; -Dbalsa.seed=...
  * replays it.
  */
+@Integration
 class AclTest {
     private static final int STEPS = Integer.getInteger("balsa.requests", 4_000);
     private static final String[] USERS = {"alice", "bob"};

@@ -3,6 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server as a process of its own, on a machine that speaks Persian and lives in Nepal. */
 @Timeout(180)
+@Integration
 class AnyMachineTest {
     private static final int PATIENCE_SECONDS = 60;
 

@@ -4,6 +4,7 @@ import static dev.balsa.node.cli.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node has applied it applies again at its next start, whatever it is. */
+@Integration
 class AppliedAgainTest {
     /** The first released version ended at each of them, and again at every start. */
     private static final List<String> FATAL = List.of(

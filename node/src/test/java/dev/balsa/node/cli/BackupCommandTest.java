@@ -5,7 +5,9 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** {@code balsa backup} and {@code balsa restore} beside clients that never stop writing. */
+@Integration
 class BackupCommandTest {
     private static final int SECONDS = 60;
     private static final int KEYS = 500;
@@ -63,7 +66,7 @@ class BackupCommandTest {
         Path redisDirectory = Files.createDirectory(directory.resolve("redis"));
         String dump = redisDirectory.resolve("dump.rdb").toString();
         assertThat(run("restore", place, "--rdb", dump)).as(err::toString).isZero();
-        assertThat(new ProcessBuilder("redis-check-rdb", dump).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), dump).start().waitFor()).isZero();
         LocalNode into = LocalNode.start(Files.createDirectory(directory.resolve("to")), "--groups", "" + (4 - groups));
         try (RedisServer redis = RedisServer.start(redisDirectory); RespClient loaded = connect(redis.port());
                 RespClient restored = into.connect()) {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** After a change by ACL the configuration's password does not count any more, and CONFIG GET says so. */
+@Integration
 class ChangedPasswordTest {
     @TempDir
     private Path directory;

@@ -5,6 +5,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SAVE and its relatives leave a dump of all keys where Redis would: backup scripts copy it, Redis starts with it. */
+@Integration
 class DumpTest {
     private static final int KEYS = 200;
 

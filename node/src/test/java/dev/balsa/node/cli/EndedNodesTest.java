@@ -3,11 +3,13 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Integration
 class EndedNodesTest {
     private static final int NODES = 12;
     /** One takes more than two megabytes. */

@@ -4,6 +4,7 @@ import static dev.balsa.node.cli.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Each change, for other systems: XREAD of a group's feed, and {@code balsa feed}. */
+@Integration
 class FeedCommandTest {
     private static final int SECONDS = 60;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.Seed;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code balsa import} into a node, over a good connection and over one that breaks again and again. */
+@Integration
 class ImportCommandTest {
     private static final int ELEMENTS = 40_000;
     private static final String FILLER = "x".repeat(50);

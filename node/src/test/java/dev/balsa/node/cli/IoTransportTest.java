@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
 import dev.balsa.proxy.transport.IoTransport;
+import dev.balsa.testkit.Integration;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node serves whichever way it asks the system about its sockets. */
+@Integration
 class IoTransportTest {
     private static final int PIPELINED = 20_000;
 

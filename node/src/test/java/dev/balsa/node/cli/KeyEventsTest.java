@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Random commands on a node and on a redis-server, with all keyspace notifications on: after each command both have
  * published the same events in the same order. The seed is printed; -Dbalsa.seed=... replays it.
  */
+@Integration
 class KeyEventsTest {
     private static final int STEPS = Integer.getInteger("balsa.requests", 12_000);
     private static final String[] KEYS = {"a", "b", "c", "l", "l2", "s", "s2", "z", "z2", "h", "x"};

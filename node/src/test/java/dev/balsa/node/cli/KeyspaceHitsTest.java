@@ -4,6 +4,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads count the keys that they find, and those that they do not, as redis-server counts them. */
+@Integration
 class KeyspaceHitsTest {
     private static final List<String> WRITES = List.of("SET s 1", "RPUSH l a b", "HSET h f v", "SADD m a", "ZADD z 1 a",
             "XADD x 1-1 f v");

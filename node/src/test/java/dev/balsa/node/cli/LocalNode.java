@@ -6,6 +6,7 @@ import dev.balsa.node.NodeMain;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.Prerequisites;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class LocalNode {
 
     /** @param options of the command line, {@code --name value}; it gets free ports where none are given */
     public static LocalNode start(Path directory, String... options) {
+        Prerequisites.forbidInUnitTier("a node");
         List<String> all = new ArrayList<>(List.of("--dir", directory.toString(), "--bind", "127.0.0.1"));
         all.addAll(List.of(options));
         for (String port : List.of("--port", "--raft-port")) {

@@ -13,6 +13,7 @@ import dev.balsa.raft.segment.LogListener;
 import dev.balsa.raft.segment.RecordType;
 import dev.balsa.raft.segment.SegmentLog;
 import dev.balsa.raft.segment.SegmentLogConfig;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code balsa log} on logs of our own making and of a real node; what is exported is loaded by redis-server. */
+@Integration
 class LogCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long HOUR = 3_600_000;

@@ -4,6 +4,7 @@ import static dev.balsa.node.cli.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code snapshot-log-bytes} counts from the start on: without it the log would fill the disk. */
+@Integration
 class LogLengthTest {
     private static final String NEVER = "aof_last_rewrite_time_sec:-1";
 

@@ -2,6 +2,7 @@ package dev.balsa.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What INFO, SLOWLOG, LATENCY, MONITOR and CLIENT LIST tell of clients at work, and what holds clients up or has them
  * go: as redis-server 7.2 does it. One node for all.
  */
+@Integration
 class LookingOnTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

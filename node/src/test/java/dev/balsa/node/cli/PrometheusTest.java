@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -33,9 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes as probes and Debian's Prometheus see them. */
+@Integration
 class PrometheusTest {
-    private static final Path PROMETHEUS = Path.of("/usr/bin/prometheus");
-    private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
     private static final Path DASHBOARD = Path.of("../deploy/helm/balsa/files/dashboard.json");
     /** Of the dashboards and alerts that come with redis_exporter, and of our alerts. */
     private static final List<String> EXPRESSIONS = List.of(
@@ -156,10 +157,6 @@ class PrometheusTest {
     }
 
     private void scrape() throws Exception {
-        if (!Files.isExecutable(PROMETHEUS) || !Files.isExecutable(PROMTOOL)) {
-            System.out.println("skipped in part: Debian's prometheus is not installed");
-            return;
-        }
         assertThat(lint(get(httpPorts.getFirst(), "/metrics"))).isEmpty();
         int port = Ports.free();
         String targets = httpPorts.stream().map(http -> "'127.0.0.1:" + http + "'").collect(Collectors.joining(", "));
@@ -167,7 +164,7 @@ class PrometheusTest {
                 global: {scrape_interval: 1s}
                 scrape_configs: [{job_name: balsa, static_configs: [{targets: [%s]}]}]
                 """.formatted(targets));
-        Process prometheus = new ProcessBuilder(PROMETHEUS.toString(), "--config.file=" + config,
+        Process prometheus = new ProcessBuilder(Prerequisites.program("prometheus"), "--config.file=" + config,
                 "--storage.tsdb.path=" + root.resolve("tsdb"), "--web.listen-address=127.0.0.1:" + port)
                 .redirectErrorStream(true).redirectOutput(root.resolve("prometheus.log").toFile()).start();
         try {
@@ -201,8 +198,8 @@ class PrometheusTest {
         Path ours = Files.writeString(root.resolve("metrics"), metrics.lines()
                 .filter(line -> line.matches("(# (HELP|TYPE) )?balsa_.*"))
                 .collect(Collectors.joining("\n", "", "\n")));
-        Process promtool = new ProcessBuilder(PROMTOOL.toString(), "check", "metrics").redirectErrorStream(true)
-                .redirectInput(ours.toFile()).start();
+        Process promtool = new ProcessBuilder(Prerequisites.program("promtool"), "check", "metrics")
+                .redirectErrorStream(true).redirectInput(ours.toFile()).start();
         String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(said).isZero();
         return said;

@@ -4,6 +4,7 @@ import static dev.balsa.node.cli.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One server, used as people use a redis-server that runs. */
+@Integration
 class RedisHabitsTest {
     @TempDir
     private Path directory;

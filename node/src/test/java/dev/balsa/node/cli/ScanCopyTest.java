@@ -5,6 +5,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code balsa migrate --by scan}: from a Redis that nobody may follow, into a cluster of several groups. */
+@Integration
 class ScanCopyTest {
     private static final int KEYS = 2_000;
 

@@ -13,6 +13,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS turned on, changed and turned off by CONFIG SET, in a node and in a redis-server: every reply is the same. */
+@Integration
 class TlsSettingsTest {
     @TempDir
     private Path root;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Transactions with commands that are about the connection, the server, its users or channels, sent to a node and to a
  * redis-server: every reply is the same, and so is every message that follows.
  */
+@Integration
 class TransactionScriptsTest {
     /** Commands of a connection each; {@code !} before a command: nothing is answered, a message is awaited instead. */
     private static final List<List<String>> SCRIPTS = List.of(

@@ -5,6 +5,7 @@ import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Several connections send the same random commands, transactions and watched keys among them, to a node and to a
  * redis-server, one after the other: every reply is the same. The seed is printed; -Dbalsa.seed=... replays it.
  */
+@Integration
 class TransactionTest {
     private static final int CONNECTIONS = 4;
     private static final int STEPS = Integer.getInteger("balsa.requests", 8_000);

@@ -11,6 +11,7 @@ import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.transport.IoTransport;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
+import dev.balsa.testkit.Integration;
 import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leaders ask for leave to read on the loops that serve clients, whatever these use. */
 @Timeout(60)
+@Integration
 class ReadLinksTest {
     @ParameterizedTest
     @ValueSource(strings = {"epoll", "io_uring", "nio"})

@@ -1,14 +1,15 @@
 package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Read in a way that hides what differs by version or layout: scores as numbers, members and fields in order of
  * their bytes, groups of streams without what only 7.2 tells of them.
  */
+@Integration
 class AllTypesFileTest {
-    private static final Path CHECK = Path.of("/usr/bin/redis-check-rdb");
     private static final int REQUESTS = 4_000;
 
     private final long seed = Seed.of(AllTypesFileTest.class);
@@ -41,7 +42,6 @@ class AllTypesFileTest {
     @BeforeEach
     void need_redis() {
         RedisServer.require();
-        assumeTrue(Files.isExecutable(CHECK));
     }
 
     @Test
@@ -253,8 +253,8 @@ class AllTypesFileTest {
     }
 
     private static void check(Path file) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(CHECK.toString(), file.toString()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
+                .redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("RDB looks OK");

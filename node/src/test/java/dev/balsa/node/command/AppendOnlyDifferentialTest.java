@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.takeover.RedisData;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A redis-server gets random requests and writes its appendonly files, of each kind there is; what we read from them is
  * what it holds. The seed is printed, and a failure replayed with -Dbalsa.seed=...
  */
+@Integration
 class AppendOnlyDifferentialTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 1_500);
     private static final int DATABASES = 3;

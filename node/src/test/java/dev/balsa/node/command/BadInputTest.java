@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.StateDigest;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * missing, too many, of another type's key. The error is that of a redis-server to the letter, and nothing has changed.
  * What is wrong is a function of the seed, which is printed; a failure is replayed with -Dbalsa.seed=...
  */
+@Integration
 class BadInputTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 10_000);
     private static final List<String> BAD = List.of(

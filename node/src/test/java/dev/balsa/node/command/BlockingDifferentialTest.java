@@ -10,6 +10,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Waiters;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.ByteArrayInputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * have been answered, with the same replies, so the order of service is the same. Where Redis 7.0 serves otherwise than
  * 7.2 (a client that waits for several keys) keys do not become ready together.
  */
+@Integration
 class BlockingDifferentialTest {
     private static final int CLIENTS = 12;
     private static final int COMMANDS = 2_500;

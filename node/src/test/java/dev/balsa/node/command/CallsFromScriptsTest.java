@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every request of the transcripts, called by a script: its reply is the same value of Lua as in Redis. */
+@Integration
 class CallsFromScriptsTest {
     /** Says which nothing it is: nil and false are the same to a client. */
     private static final String SCRIPT = """

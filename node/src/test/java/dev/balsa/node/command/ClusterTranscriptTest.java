@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Plays the transcripts on a cluster of three nodes: every command answers there as the engine does. But for those
  * between fronts and groups, which no client can send: what MULTI makes of them is tested instead.
  */
+@Integration
 class ClusterTranscriptTest {
     @TempDir
     private static Path directory;

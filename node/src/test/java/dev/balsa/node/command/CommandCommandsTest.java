@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ class CommandCommandsTest {
             "COMMAND foo",
             "COMMAND GETKEYS");
 
+    @Integration
     @Test
     void replies_are_those_of_redis_in_both_protocols() throws IOException {
         RedisServer.require();
@@ -84,6 +86,7 @@ class CommandCommandsTest {
         assertThat(wrong).isEmpty();
     }
 
+    @Integration
     @Test
     void docs_have_the_fields_of_redis_and_their_own_history() throws IOException {
         RedisServer.require();

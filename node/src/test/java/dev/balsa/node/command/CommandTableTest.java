@@ -9,6 +9,7 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.SpecReply;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,7 @@ class CommandTableTest {
         }
     }
 
+    @Integration
     @Test
     void rows_that_are_not_in_redis_7_0_are_of_later_versions_or_our_own() throws IOException {
         RedisServer.require();
@@ -152,6 +154,7 @@ class CommandTableTest {
                 "xdelex");
     }
 
+    @Integration
     @Test
     void every_command_on_data_has_a_row_with_the_group_and_the_versions_of_redis() throws IOException {
         RedisServer.require();

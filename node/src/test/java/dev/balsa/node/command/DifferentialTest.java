@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * same, and so is what both hold, also when it goes from one to the other; {@link Differences} says what may differ.
  * The seed is printed and a failure is replayed with -Dbalsa.seed=...; -Dbalsa.requests=... makes it longer.
  */
+@Integration
 class DifferentialTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 200_000);
     private static final int BATCH = 100;

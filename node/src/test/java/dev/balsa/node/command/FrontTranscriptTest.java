@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays the transcripts of what fronts answer themselves: at each port of a cluster, and at a redis-server. */
+@Integration
 class FrontTranscriptTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/front");
 

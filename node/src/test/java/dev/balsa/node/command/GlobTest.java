@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.balsa.proto.command.Glob;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -44,6 +45,7 @@ class GlobTest {
     /**
      * DEBUG STRINGMATCH-LEN only measures time, so the pattern is tried on a key: KEYS for one database with one key.
      */
+    @Integration
     @Test
     void random_patterns_match_what_they_match_in_redis() throws IOException {
         RedisServer.require();

@@ -7,6 +7,7 @@ import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in scripts. Every reply is the same. A failure is replayed with -Dbalsa.seed=...; -Dbalsa.requests=... makes it
  * longer.
  */
+@Integration
 class GroupsDifferentialTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 6_000);
     private static final int SHOWN = 40;

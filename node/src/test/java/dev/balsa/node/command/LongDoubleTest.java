@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.LongDouble;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class LongDoubleTest {
         assertThat(sum("0e999999999999999999999999", "1")).isEqualTo("1");
     }
 
+    @Integration
     @Test
     void random_sums_print_as_redis_prints_them() throws IOException {
         RedisServer.require();

@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * Random scripts in our engine and in a redis-server, in RESP2 and RESP3: every reply is the same, errors with their
  * positions included. The seed is printed and a failure is replayed with -Dbalsa.seed=...
  */
+@Integration
 class ScriptDifferentialTest {
     private static final int SCRIPTS = Integer.getInteger("balsa.requests", 40_000);
 

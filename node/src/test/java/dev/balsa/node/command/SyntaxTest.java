@@ -9,6 +9,7 @@ import dev.balsa.proto.command.Argument;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +54,7 @@ class SyntaxTest {
                 .containsExactly("2.6.12 Takes NX, XX, EX, PX.", "6.0.0 Takes KEEPTTL.", "6.2.0 Takes GET, EXAT, PXAT.");
     }
 
+    @Integration
     @Test
     void arguments_are_those_of_redis() throws IOException {
         RedisServer.require();

@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Client-side caching: several connections of both protocol versions read, write and track at random, on a node and on
  * a redis-server; after every step each connection has got the same. The seed is printed; -Dbalsa.seed=... replays it.
  */
+@Integration
 class TrackingDifferentialTest {
     private static final int CONNECTIONS = 6;
     /** It speaks RESP2 and listens to the channel of invalidations; others redirect to it. */

@@ -2,6 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ class TranscriptTest {
         }
     }
 
+    @Integration
     @ParameterizedTest
     @MethodSource("transcripts")
     void a_redis_server_answers_as_the_transcript_says(Transcript transcript) throws IOException {

@@ -1,21 +1,20 @@
 package dev.balsa.node.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Prerequisites;
 import dev.balsa.testkit.Seed;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same programs here and in Debian's lua5.1: what they print must be the same bytes, errors included. */
+@Integration
 class LuaDifferentialTest {
     /** A collection would take the keys of strings without values away, whenever it comes. */
     private static final String HOST = """
@@ -34,21 +33,11 @@ class LuaDifferentialTest {
 
     private final Random random = new Random(SEED);
 
-    @BeforeEach
-    void lua_is_installed() {
-        assumeTrue(isInstalled(), "lua5.1 is not installed: nothing to compare with");
-    }
-
-    private static boolean isInstalled() {
-        String[] directories = System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1);
-        return Arrays.stream(directories).anyMatch(in -> Files.isExecutable(Path.of(in, LUA)));
-    }
-
     private String real(String source) throws IOException, InterruptedException {
         Path host = Files.writeString(directory.resolve("host.lua"), HOST);
         Path script = Files.write(directory.resolve("script.lua"), source.getBytes(StandardCharsets.ISO_8859_1));
-        Process process =
-                new ProcessBuilder(LUA, host.toString(), script.toString()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(Prerequisites.program(LUA), host.toString(), script.toString())
+                .redirectErrorStream(true).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         process.waitFor();
         return out;

@@ -1,15 +1,16 @@
 package dev.balsa.node.engine.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.StateDigest;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files go from redis-server to us and back; skipped where it is not installed. */
+/** Files go from redis-server to us and back. */
+@Integration
 class RedisInteropTest {
-    private static final Path CHECK = Path.of("/usr/bin/redis-check-rdb");
     private static final long NOW = 1_700_000_000_000L;
 
     @TempDir
@@ -37,7 +38,6 @@ class RedisInteropTest {
     @BeforeEach
     void need_redis() {
         RedisServer.require();
-        assumeTrue(Files.isExecutable(CHECK), CHECK + " is not there");
     }
 
     @AfterEach
@@ -113,7 +113,8 @@ class RedisInteropTest {
     }
 
     private void check(Path file) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(CHECK.toString(), file.toString()).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(Reference.REDIS_7_2.program("check-rdb"), file.toString())
+                .redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("RDB looks OK");
