@@ -70,7 +70,7 @@
     <plugin.install.version>3.1.4</plugin.install.version>
     <plugin.deploy.version>3.1.4</plugin.deploy.version>
     <plugin.site.version>3.21.0</plugin.site.version>
-    <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xmx1g -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
+    <surefire.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -Xms1g -Xmx1g -XX:InlineSmallCode=600 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</surefire.jvm>
     <!-- The machine that tests find. Some modules say another one, so that nothing depends on where it runs. -->
     <surefire.machine/>
     <!-- So many processes share the tests of a module. The chaos tier always has the machine for itself. -->

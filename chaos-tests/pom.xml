@@ -5,7 +5,6 @@
   <artifactId>balsa-chaos-tests</artifactId>
   <name>Balsa Chaos Tests</name>
   <description>The cluster judged from outside: real processes, real clients, faults.</description>
-  <properties><surefire.forks>1</surefire.forks></properties>
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-node</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>

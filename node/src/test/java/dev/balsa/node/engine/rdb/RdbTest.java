@@ -312,7 +312,10 @@ class RdbTest {
     }
 
     private Path write(byte[] bytes) throws IOException {
-        return Files.write(directory.resolve("file.rdb"), bytes);
+        Path file = directory.resolve("file.rdb");
+        // ext4 flushes a file that is truncated and rewritten, which thousands of cases cannot afford.
+        Files.deleteIfExists(file);
+        return Files.write(file, bytes);
     }
 
     static StateDigest digest(Keyspace keyspace) {

@@ -43,13 +43,13 @@ class HashTableTest {
             space.viewOpened();
             table = table.fork(space);
             change(table, model, 500);
-            assertThat(names(then)).containsExactlyInAnyOrderElementsOf(thenNames);
+            assertThat(names(then).stream().sorted().toList()).isEqualTo(List.copyOf(thenNames));
             space.viewClosed();
             slabs.unseal();
             later.forEach(slabs::free);
             later.clear();
             change(table, model, 500);
-            assertThat(names(table)).containsExactlyInAnyOrderElementsOf(model.keySet());
+            assertThat(names(table).stream().sorted().toList()).isEqualTo(List.copyOf(model.keySet()));
             assertThat(table.size()).isEqualTo(model.size());
         }
         LeafWalk walk = table.walk();
