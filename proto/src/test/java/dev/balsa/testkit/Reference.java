@@ -4,6 +4,8 @@ import java.nio.file.Path;
 
 /** The pinned servers that tests compare Balsa with. */
 public enum Reference {
+    /** The version whose DUMP payloads and COMMAND DOCS Balsa reproduces byte for byte. */
+    REDIS_7_0("redis", "7.0"),
     /** The version whose replies Balsa serves. {@code -Dbalsa.redis=PATH} substitutes another redis-server. */
     REDIS_7_2("redis", "7.2"),
     REDIS_8_8("redis", "8.8"),

@@ -97,6 +97,8 @@ class TransactionScriptsTest {
                 RespReply reply = client.receive();
                 replies.add(line + ": " + comparable(reply.toString()));
             }
+        } catch (IOException e) {
+            throw new IOException(script + " on port " + port + " stopped after " + replies, e);
         }
         return replies;
     }

@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Files with values of every type, small and large, go between us and a redis-server 7.0; what both hold is compared by
@@ -73,10 +75,11 @@ class AllTypesFileTest {
         }
     }
 
-    @Test
-    void we_hold_what_redis_saved() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS_7_0", "REDIS_7_2"})
+    void we_hold_what_redis_saved(Reference reference) throws Exception {
         for (String compression : List.of("no", "yes")) {
-            try (RedisConnection redis = new RedisConnection();
+            try (RedisConnection redis = new RedisConnection(reference);
                     EngineServer ours = new EngineServer(System.currentTimeMillis())) {
                 redis.call("CONFIG", "SET", "rdbcompression", compression);
                 fill(redis);
@@ -112,7 +115,9 @@ class AllTypesFileTest {
                 assertThat(redis.call("OBJECT", "ENCODING", "moved").shown()).as(at).isEqualTo(encoding);
                 assertThat(Payload.content(redis, "moved")).as(at).isEqualTo(Payload.content(redis, key));
                 boolean scores = redis.call("TYPE", key).shown().equals("zset") && encoding.equals("\"listpack\"");
-                if (!encoding.equals("\"hashtable\"") && !scores) {
+                // A payload of Redis 7.2 also has the time at which each consumer was active.
+                boolean activeTimes = encoding.equals("\"stream\"") && redis.isAs72();
+                if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes) {
                     assertThat(redis.call("DUMP", "moved")).as(at).isEqualTo(redis.call("DUMP", "theirs"));
                 }
                 redis.call("DEL", "moved", "theirs");

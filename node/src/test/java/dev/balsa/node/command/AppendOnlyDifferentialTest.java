@@ -77,8 +77,10 @@ class AppendOnlyDifferentialTest {
             for (List<String> before : Differences.consumersFor(request)) {
                 redis.call(before);
             }
-            if (!request.getFirst().equalsIgnoreCase("XSETID")) {
-                // 7.2 refuses some that 7.0 takes, also in a file.
+            // Redis 7.2 truncates the index of LSET to 32 bits, where Balsa and Redis 7.0 refuse it.
+            boolean longIndex = request.getFirst().equalsIgnoreCase("LSET") && request.size() == 4
+                    && request.get(2).length() > 9;
+            if (!longIndex) {
                 redis.call(request);
             }
             if (i % 100 == 0) {

@@ -137,6 +137,10 @@ class BadInputTest {
         boolean left = request.getFirst().toUpperCase(Locale.ROOT).matches("SPOP|[HSZ]?SCAN|XADD|EVAL.*|FCALL.*|FUNCTION")
                 && !(our instanceof Reply.Failure)
                 && !(their instanceof Reply.Failure);
+        if (their instanceof Reply.Failure(String line) && line.contains("\n")) {
+            // Redis 7.2 lets a line feed of an argument into one of its errors; Balsa writes a space, as 7.0 did.
+            return our.equals(new Reply.Failure(line.replace('\n', ' ')));
+        }
         return left || Differences.refusedHere(request, our) || differences.allow(request, our, their);
     }
 

@@ -10,7 +10,7 @@ import dev.balsa.proto.command.SpecReply;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,7 +138,6 @@ class CommandTableTest {
     @Integration
     @Test
     void rows_that_are_not_in_redis_7_0_are_of_later_versions_or_our_own() throws IOException {
-        RedisServer.require();
         Map<String, CommandSpec> theirs = theirSpecs();
         Set<String> more = new TreeSet<>();
         for (Command command : flat(Commands.TABLE.all())) {
@@ -157,9 +156,8 @@ class CommandTableTest {
     @Integration
     @Test
     void every_command_on_data_has_a_row_with_the_group_and_the_versions_of_redis() throws IOException {
-        RedisServer.require();
         List<String> wrong = new ArrayList<>();
-        try (RedisConnection redis = new RedisConnection();
+        try (RedisConnection redis = new RedisConnection(Reference.REDIS_7_0);
                 EngineServer ours = new EngineServer(1)) {
             Map<String, Map<String, String>> our = docs(ours);
             docs(redis).forEach((name, their) -> {
@@ -225,7 +223,7 @@ class CommandTableTest {
     }
 
     private static Map<String, CommandSpec> theirSpecs() throws IOException {
-        try (RedisConnection redis = new RedisConnection()) {
+        try (RedisConnection redis = new RedisConnection(Reference.REDIS_7_0)) {
             return byName(SpecReply.read(redis.raw("COMMAND").getBytes(StandardCharsets.ISO_8859_1)));
         }
     }

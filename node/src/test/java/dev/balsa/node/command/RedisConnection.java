@@ -1,6 +1,7 @@
 package dev.balsa.node.command;
 
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,19 +22,23 @@ final class RedisConnection extends RespConnection {
         this.directory = directory;
     }
 
-    private RedisConnection(Path directory) throws IOException {
-        this(RedisServer.start(directory), directory);
+    private RedisConnection(Reference reference, Path directory) throws IOException {
+        this(RedisServer.start(reference, directory), directory);
+    }
+
+    RedisConnection(Reference reference) throws IOException {
+        this(reference, Files.createTempDirectory("balsa-redis"));
     }
 
     RedisConnection() throws IOException {
-        this(Files.createTempDirectory("balsa-redis"));
+        this(Reference.REDIS_7_2);
     }
 
     /** To one that loads a file. */
     static RedisConnection loading(Path file) throws IOException {
         Path directory = Files.createTempDirectory("balsa-redis");
         Files.copy(file, directory.resolve(DUMP));
-        return new RedisConnection(directory);
+        return new RedisConnection(Reference.REDIS_7_2, directory);
     }
 
     /** The file that SAVE writes. */

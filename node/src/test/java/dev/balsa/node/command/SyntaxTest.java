@@ -10,7 +10,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -57,9 +57,8 @@ class SyntaxTest {
     @Integration
     @Test
     void arguments_are_those_of_redis() throws IOException {
-        RedisServer.require();
         Map<String, String> theirs = new TreeMap<>();
-        try (RedisConnection redis = new RedisConnection()) {
+        try (RedisConnection redis = new RedisConnection(Reference.REDIS_7_0)) {
             byte[] reply = redis.raw("COMMAND", "DOCS").getBytes(StandardCharsets.ISO_8859_1);
             arguments(RespReply.parse(reply), theirs);
         }

@@ -3,12 +3,14 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,7 +22,10 @@ class TranscriptTest {
     /** 2026-01-01; transcripts name no moments between this and 2096. */
     private static final long NOW_MILLIS = 1_767_225_600_000L;
 
-    private static @Nullable RedisConnection redis;
+    /** Balsa replies as Redis 7.0 does here: with its RDB version in payloads, and with one of its error texts. */
+    private static final Set<String> AS_IN_7_0 = Set.of("dump.txt", "function-dump.txt", "eval.txt");
+
+    private static final Map<Reference, RedisConnection> SERVERS = new EnumMap<>(Reference.class);
 
     static Stream<Transcript> transcripts() throws IOException {
         try (Stream<Path> files = Files.list(DIRECTORY)) {
@@ -40,9 +45,12 @@ class TranscriptTest {
     @ParameterizedTest
     @MethodSource("transcripts")
     void a_redis_server_answers_as_the_transcript_says(Transcript transcript) throws IOException {
-        RedisServer.require();
-        RedisConnection server = redis == null ? new RedisConnection() : redis;
-        redis = server;
+        Reference reference = AS_IN_7_0.contains(transcript.toString()) ? Reference.REDIS_7_0 : Reference.REDIS_7_2;
+        RedisConnection server = SERVERS.get(reference);
+        if (server == null) {
+            server = new RedisConnection(reference);
+            SERVERS.put(reference, server);
+        }
         Transcript played = transcript;
         if (Boolean.getBoolean("balsa.transcripts.rewrite")) {
             try (EngineServer engine = new EngineServer(NOW_MILLIS)) {
@@ -55,8 +63,9 @@ class TranscriptTest {
 
     @AfterAll
     static void end() throws IOException {
-        if (redis != null) {
-            redis.close();
+        for (RedisConnection server : SERVERS.values()) {
+            server.close();
         }
+        SERVERS.clear();
     }
 }
