@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** An unpacked tar. Its programs run with an empty environment and without a JDK on {@code PATH}. */
 final class Installation {
@@ -51,8 +50,8 @@ final class Installation {
     }
 
     ProcessBuilder command(Map<String, String> environment, String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(
-                Stream.concat(Stream.of(home().resolve("bin/balsa").toString()), Stream.of(arguments)).toList());
+        ProcessBuilder builder = new ProcessBuilder(home().resolve("bin/balsa").toString());
+        builder.command().addAll(List.of(arguments));
         builder.environment().clear();
         builder.environment().put("PATH", root.resolve("path").toString());
         builder.environment().put("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
