@@ -9,7 +9,7 @@ import dev.balsa.chaos.clients.CountingClients;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes, groups and slots change while no node has every group, and clients that follow the cluster's map count on, as
  * do plain ones of a node that has to ask the others for everything.
  */
-@Integration
+@Nightly
 class ClientsGoAlongTest {
     /** Needs a newer redis-py than Debian's 4.3, which fails within itself when a node has gone. */
     private static final boolean RESTARTS = Boolean.getBoolean("balsa.restarts");

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More keys than the heap has room for tables: memory is full, as at {@code maxmemory}, and the node lives. */
-@Integration
+@Nightly
 class FullHeapTest {
     private static final int AT_ONCE = 1_000;
     /** Their tables would be larger than the heap. */

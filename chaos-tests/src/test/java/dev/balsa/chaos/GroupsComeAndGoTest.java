@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster goes from one group to three and back to two, and nodes die meanwhile: while clients write. */
-@Integration
+@Nightly
 class GroupsComeAndGoTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;

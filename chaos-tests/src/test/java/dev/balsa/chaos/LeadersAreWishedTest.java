@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import org.junit.jupiter.api.Test;
 
 /** An operator says who leads, who does not, and who takes whose place, and leaders die: while clients write. */
-@Integration
+@Nightly
 class LeadersAreWishedTest extends ThreeNodes {
     @Test
     void wishes_hold_when_leaders_die_and_a_node_is_replaced_and_nothing_is_lost() throws Exception {

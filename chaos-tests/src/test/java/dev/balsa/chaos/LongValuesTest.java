@@ -8,7 +8,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Values that no message between nodes could hold at once: by every way, through restarts in the middle, and none
  * beyond what memory allows.
  */
-@Integration
+@Nightly
 class LongValuesTest {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final String MEGABYTE = "0123456789abcdef".repeat(1 << 16);

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A redis-server under writes moves into three groups while the tool, the leader and the link are killed in turn.
  * {@code -Dbalsa.move.keys=5000000 -Dbalsa.move.rate=5000} is a large one.
  */
-@Integration
+@Nightly
 class MovedOverTest {
     private static final int KEYS = Integer.getInteger("balsa.move.keys", 20_000);
     private static final int NODES = Integer.getInteger("balsa.move.nodes", 3);

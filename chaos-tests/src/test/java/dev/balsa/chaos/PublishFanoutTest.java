@@ -36,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * one machine takes (files open at once: 10,100 in this process, 5,200 in a node), at 100,000 messages a second to
  * subscribers: 8 µs of CPU each in the nodes and 3 to 5 in the reading thread, so 1.2 of two cores. There the worst
  * came after 47.5 and 131 ms beside other work, and queues form when that takes more than the rest.
- * {@code -Dbalsa.io.transport=io_uring} for the nodes' sockets. With {@code -Dbalsa.redis.port=<port>} the same is asked of
+ * {@code -Dbalsa.io.transport=io_uring} for the nodes' sockets.
+ * With {@code -Dbalsa.redis.port=<port>} the same is asked of
  * a redis-server there, to see what the machine and this test's one reading thread take.
  */
 @Integration

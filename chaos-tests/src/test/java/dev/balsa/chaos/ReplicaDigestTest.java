@@ -6,7 +6,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.RandomWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that replayed, restarted or were restored from a snapshot hold the same bytes, whatever their types. */
-@Integration
+@Nightly
 class ReplicaDigestTest {
     private static final int CONNECTIONS_LOST_MAX = 5;
     /** Commands that are sent together: fewer entries of the log, with more in each. */

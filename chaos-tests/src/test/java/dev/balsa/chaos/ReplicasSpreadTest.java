@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Not every node has every group, and one that dies is replaced by the others: while clients write through all. */
-@Integration
+@Nightly
 class ReplicasSpreadTest {
     private static final int GROUPS = 3;
     private static final String REPLACED_SOON = "replace-dead-after-seconds 2";

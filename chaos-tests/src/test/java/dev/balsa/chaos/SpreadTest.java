@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes with three groups: each node gets one to lead, and nobody notices. */
-@Integration
+@Nightly
 class SpreadTest {
     /** A key of each group: slots 3300, 7365 and 15495. */
     private static final List<String> KEYS = List.of("b", "c", "a");

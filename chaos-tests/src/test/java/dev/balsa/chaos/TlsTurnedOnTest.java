@@ -10,7 +10,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.proxy.tls.CertificateAuthority;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tls-cluster} and {@code tls-replication} in a cluster that runs: from no by way of optional to yes. */
-@Integration
+@Nightly
 class TlsTurnedOnTest {
     /** Leaders are handed over and elected in between; an outage would last until the next restart. */
     private static final long GAP_MAX_MILLIS = 15_000;

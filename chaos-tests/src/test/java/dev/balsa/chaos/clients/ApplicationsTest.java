@@ -8,7 +8,7 @@ import dev.balsa.chaos.LocalProxy;
 import dev.balsa.chaos.Until;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TrackingArgs;
@@ -55,7 +55,7 @@ import redis.clients.jedis.params.XReadGroupParams;
  * What applications use Redis for beside data: locks, queues, messages, transactions and copies of their own, by the
  * clients that people use, as a user with a password, at a node that need not lead and through a proxy.
  */
-@Integration
+@Nightly
 class ApplicationsTest {
     private static final String USER = "app";
     private static final String PASSWORD = "secret of the app";

@@ -2,7 +2,7 @@ package dev.balsa.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * ioredis. The programs are in {@code src/test/npm}; their packages are installed by npm, and without it the tests are
  * skipped.
  */
-@Integration
+@Nightly
 class NodeProgramsTest {
     private static final int RUN_MAX_SECONDS = 240;
 

@@ -4,7 +4,7 @@ import static dev.balsa.chaos.Until.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -41,7 +41,7 @@ import redis.clients.jedis.exceptions.JedisNoScriptException;
  * The rate limiters that are copied from page to page, as scripts, each asked by many clients while the leader is
  * killed: by the server's clock never more than the limit pass, and afterwards it goes on.
  */
-@Integration
+@Nightly
 class ScriptedLimitsTest {
     private static final int CLIENTS = 8;
     private static final long RUN_MILLIS = 6000;

@@ -8,7 +8,7 @@ import dev.balsa.chaos.LocalProxy;
 import dev.balsa.chaos.Until;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +45,7 @@ import org.springframework.session.events.SessionExpiredEvent;
  * session that gets another id is renamed, and with several groups that may be from one to another, as with Redis
  * Cluster.
  */
-@Integration
+@Nightly
 class SpringSessionTest {
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path directory;

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A program of Redis's own, run to its end. Stateless. */
 public final class Tool {
-    private static final int RUN_MAX_SECONDS = 60;
+    private static final int RUN_MAX_SECONDS = 180;
 
     private Tool() {}
 

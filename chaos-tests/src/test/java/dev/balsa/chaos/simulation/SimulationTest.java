@@ -12,6 +12,7 @@ import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.simulation.SimulatedClient.Unknown;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -30,6 +31,11 @@ class SimulationTest {
     private static final int SEEDS = Integer.getInteger("balsa.seeds", 1_000);
     /** Each takes as long as twenty of the others. */
     private static final int SEEDS_OF_MOVES = Integer.getInteger("balsa.seeds", 150);
+
+    /** The seed to replay alone, or null. */
+    private static final Long ONLY = Long.getLong("balsa.seed");
+    private static final long FIRST = ONLY != null ? ONLY
+            : "new".equals(System.getProperty("balsa.seed")) ? Seed.of(SimulationTest.class) : 1;
 
     @TempDir
     Path directory;
@@ -54,21 +60,19 @@ class SimulationTest {
 
     @Test
     void every_seed_is_linearizable() {
-        Long only = Long.getLong("balsa.seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? SEEDS : only;
+        int seeds = ONLY == null ? SEEDS : 1;
         long start = System.nanoTime();
         long succeeded = 0;
-        for (long seed = first; seed <= last; seed++) {
+        for (long seed = FIRST; seed < FIRST + seeds; seed++) {
             History history = Simulation.run(seed, directory, background, Unknown.STAYS);
             Verdict verdict = judge(history);
             assertThat(verdict.outcome()).as("again with -Dbalsa.seed=%d: %s", seed, verdict)
                     .isEqualTo(Verdict.Outcome.VALID);
             succeeded += history.ops().stream().filter(op -> op.type() == Op.Type.OK).count();
         }
-        System.out.println(last - first + 1 + " seeds, " + succeeded + " operations that succeeded, "
+        System.out.println(seeds + " seeds, " + succeeded + " operations that succeeded, "
                 + (System.nanoTime() - start) / 1_000_000 + " ms");
-        assertThat(succeeded).isGreaterThan(20 * (last - first + 1));
+        assertThat(succeeded).isGreaterThan(20L * seeds);
     }
 
     @Test
@@ -113,8 +117,7 @@ class SimulationTest {
     /** Clients whose writes are numbered are never left without an answer, and none is done twice. */
     @Test
     void numbered_writes_have_an_outcome_whatever_happens_to_their_leader() {
-        Long only = Long.getLong("balsa.seed");
-        for (long seed = only == null ? 1 : only; seed <= (only == null ? SEEDS : only); seed++) {
+        for (long seed = FIRST; seed < FIRST + (ONLY == null ? SEEDS : 1); seed++) {
             History history = Simulation.run(seed, directory, background, Unknown.RESUMED);
             Verdict verdict = judge(history);
             assertThat(verdict.outcome()).as("again with -Dbalsa.seed=%d: %s", seed, verdict)
@@ -137,12 +140,11 @@ class SimulationTest {
 
     @Test
     void slots_move_between_groups_that_are_disturbed_and_each_seed_ends_whole() {
-        Long only = Long.getLong("balsa.seed");
         long start = System.nanoTime();
-        int seeds = only == null ? SEEDS_OF_MOVES : 1;
+        int seeds = ONLY == null ? SEEDS_OF_MOVES : 1;
         int handovers = 0;
         int behind = 0;
-        for (long seed = only == null ? 1 : only, last = seed + seeds; seed < last; seed++) {
+        for (long seed = FIRST; seed < FIRST + seeds; seed++) {
             Random random = new Random(seed);
             try (SimulatedGroup one = group(random); SimulatedGroup other = group(random);
                     SimulatedGroup third = group(random);
