@@ -59,6 +59,19 @@ groups:
         annotations:
           summary: "the newest backup is {{ $value | humanizeDuration }} old"
           description: See backup-to and backup-every, and the log of the node that leads the first group.
+      - alert: BalsaBackupMissing
+        expr: max by (job) (balsa_backup_configured) == 1 and max by (job) (balsa_backup_last_timestamp_seconds) == 0
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: backups are configured, but no node reports one
+          description: The first backup has not succeeded, or no node writes backups. See balsa status.
+      - alert: BalsaBackgroundFailure
+        expr: increase(balsa_background_failures_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a background task failed on {{ $labels.instance }}"
+          description: balsa status names the task, and the node's log has the stack trace.
       - alert: BalsaSlowDisk
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_fsync_seconds_bucket[5m]))) > 0.1
         for: 10m

@@ -32,8 +32,6 @@ class BackupsGoOnTest {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Pattern MOMENT = Pattern.compile("as of (\\S+)");
 
-    private static final Pattern GAP = Pattern.compile("--at (\\S+) or ");
-
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
 
@@ -42,7 +40,7 @@ class BackupsGoOnTest {
         RedisServer.require();
         Path place = directory.resolve("backups");
         try (TestCluster cluster = TestCluster.create(directory, 3, 3, "backup-to " + place, "backup-every 1d",
-                "backup-standby yes", "spread-leaders-after-millis 0")) {
+                "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
             Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
@@ -91,7 +89,7 @@ class BackupsGoOnTest {
             for (Instant at : moments) {
                 assertWhole(place, at, transfers);
             }
-            System.out.println(Cli.balsa("backup", "list", place.toString()));
+            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
         }
     }
 
@@ -110,17 +108,14 @@ class BackupsGoOnTest {
 
     private String restore(Path place, Instant at) throws IOException {
         Path dump = Files.createDirectories(directory.resolve("loaded")).resolve("dump.rdb");
-        String said = Cli.balsa("restore", place.toString(), "--at", at.toString(), "--rdb", dump.toString());
-        // While slots move there may be none: then the moments before and behind are named.
-        Matcher other = GAP.matcher(said);
-        return other.find() ? Cli.balsa("restore", place.toString(), "--at", other.group(1), "--rdb", dump.toString())
-                : said;
+        return Cli.balsa("restore", place.toString(), "--at", at.toString(), "--rdb", dump.toString());
     }
 
     private void assertWhole(Path place, Instant at, Transfers transfers) throws IOException {
         String said = restore(place, at);
         Matcher moment = MOMENT.matcher(said);
         assertThat(moment.find()).as(said).isTrue();
+        assertThat(said).doesNotContain("incomplete");
         try (RedisServer redis = RedisServer.start(directory.resolve("loaded"))) {
             await().atMost(PATIENCE).ignoreExceptions().until(() -> {
                 try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {

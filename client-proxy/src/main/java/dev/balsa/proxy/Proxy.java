@@ -9,6 +9,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.OpenFiles;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.front.Front;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
@@ -103,10 +104,12 @@ public final class Proxy implements AutoCloseable {
             http.serve(new ProxyFigures(topology), front);
         }
         proxy.refreshingCommands = topology.loop().scheduleWithFixedDelay(
-                proxy::refreshCommands, COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS);
-        proxy.refreshingUsers = topology.loop().scheduleWithFixedDelay(() -> {
-            var _ = proxy.refreshUsers();
-        }, USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+                BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
+                COMMANDS_REFRESH_SECONDS, COMMANDS_REFRESH_SECONDS, TimeUnit.SECONDS);
+        proxy.refreshingUsers = topology.loop().scheduleWithFixedDelay(
+                BackgroundFailures.guarded("user refresh", () -> {
+                    var _ = proxy.refreshUsers();
+                }), USERS_REFRESH_MILLIS, USERS_REFRESH_MILLIS, TimeUnit.MILLISECONDS);
         return proxy;
     }
 

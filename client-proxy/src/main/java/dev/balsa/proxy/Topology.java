@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.upstream.LeaderSource;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.proxy.upstream.Upstreams;
@@ -106,9 +107,9 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** Keeps itself fresh from now on. */
     void start() {
-        refreshing = loop.scheduleWithFixedDelay(() -> {
+        refreshing = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("topology refresh", () -> {
             var _ = refresh();
-        }, 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        }), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Asks no more and closes the links. */

@@ -38,7 +38,7 @@ final class FrontDirectives {
             LOG.warn("everybody who reaches {} is served: protected-mode is no and the default user has no password",
                     config.value("bind"));
         }
-        front.linkSecret(config.clusterSecret()).aclFile(config.aclFile());
+        front.aclFile(config.aclFile());
         settings.onChange("requirepass", front::changeRequirepass);
         front.maxclients(OpenFiles.clients(config.maxClients()));
         settings.found("maxclients", Integer.toString(front.maxclients()));

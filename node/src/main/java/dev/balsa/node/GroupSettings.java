@@ -2,6 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.shared.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -113,6 +114,25 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public long overMemoryBytes() {
         return Math.max(overMaxMemoryBytes(), overHeapShareBytes());
+    }
+
+    @Override
+    public boolean evictElsewhere() {
+        EvictionPolicy policy = eviction.policy();
+        boolean possible = policy.evicts() && groups.size() > 1 && groups.stream()
+                .flatMap(group -> group.figures().keys().stream())
+                .anyMatch(keys -> (policy.onlyWithDeadline() ? keys.withDeadline() : keys.count()) > 0);
+        if (possible) {
+            evictIfFull();
+        }
+        return possible;
+    }
+
+    /** Lets the groups that this node leads evict. Called periodically, because groups led elsewhere fill it too. */
+    void evictIfFull() {
+        if (eviction.policy().evicts() && overMemoryBytes() > 0) {
+            groups.forEach(HostedGroup::evictionChanged);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.FoundedMap;
 import dev.balsa.node.cluster.LeaderSpread;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.MemberAddresses;
 import dev.balsa.node.cluster.NodeIdentity;
 import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.cluster.Placement;
@@ -41,12 +42,14 @@ import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.acl.LinkLogin;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.connection.SocketFile;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.front.Front;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
@@ -56,9 +59,10 @@ import dev.balsa.proxy.upstream.ChannelLinks;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
+import dev.balsa.raft.segment.DiskSync;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -82,8 +86,9 @@ final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     /** Of the time to stop, what closing takes after everybody was told. */
     private static final int CLOSING_MILLIS = 1_500;
-    private static final int LOOK_SECONDS = 1;
+    private static final int LOOK_MILLIS = 1_000;
     private static final int LOANS_MILLIS = 250;
+    private static final int EVICTION_MILLIS = 250;
 
     private final NodeConfig config;
     private final NodeView.Identity identity;
@@ -118,18 +123,21 @@ final class Node implements AutoCloseable {
     private final GroupSettings groupSettings;
     private final LongSupplier stopSeconds;
     private volatile String joins = "";
+    /** Null until the users are known. */
+    private volatile @Nullable LinkLogin linkLogin;
 
     /** Starts everything; returns when the ports are open. */
     Node(NodeConfig config) throws IOException {
         this.config = config;
         config.warnings().forEach(LOG::warn);
-        Files.createDirectories(config.dir());
+        DiskSync.createDirectories(config.dir());
         this.tls = Tls.start(config::value, config.tlsLinks());
         String nodeId = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
         NodeLevel level = NodeLevel.of(config.dir());
         ClusterMap map = StartMap.of(config, nodeId);
         this.founded = FoundedMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
         this.identity = new NodeView.Identity(nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map));
+        Replicas.verify(config.dir(), map, self(map, nodeId));
         this.loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
         this.http = HttpPort.open(HttpConfig.of(config::value), tls, loops);
         this.background = Executors.newSingleThreadExecutor(
@@ -147,18 +155,21 @@ final class Node implements AutoCloseable {
         this.mirror = new Mirror(groups, config, settings, this::front,
                 new Moments.Others(nodeId, identity.leaders(), this::ask));
         this.feeds = new Feeds(groups, settings, () -> Placement.missing(identity.map(), nodeId));
-        this.backups = new BackupDuty(settings, mirror.origin(), this::keepsBackups, config.dir());
+        this.backups = new BackupDuty(settings, mirror.origin(), this::keepsBackups, this::backupVacancy,
+                config.dir());
         this.administration = new Administration(view, settings, slowLog, slowRequests, latencyEvents, this::ask,
                 moreCommands());
         view.followers(mirror::followers);
         view.backups(backups);
         TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
-        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(config.clusterSecret()).withTls(clusterTls);
+        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(this::linkSecret).withTls(clusterTls);
         this.routes = new NodeClusterView(identity, this::local, links, settings, loops.next());
         List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
         this.front = newFront(commands);
         administration.start(loops.next());
         NodeUsers.start(config, settings, front, groups);
+        front.members(peer -> MemberAddresses.contain(identity.map(), peer));
+        linkLogin = front.users().links();
         this.channelLinks = new ChannelLinks(front.channels(), front.invalidations(), links, loops.next(), routes::others);
         this.members = new NodeMembers(identity, groups, config.dir(), background,
                 new NodeMembers.Others(this::ask, () -> stop(false)));
@@ -201,7 +212,7 @@ final class Node implements AutoCloseable {
         JRaftHost host = new JRaftHost(
                 new JRaftHost.Listen(config.raftBind().isEmpty() ? self.host() : config.raftBind(), self.raftPort()),
                 RpcConfig.defaults("balsa").withName(self.raftAddress(), config.membersByName())
-                        .withSecret(config.clusterSecret())
+                        .withSecret(config.clusterSecret(), this::admitsRaftPeer)
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
         if (identity.level().isHeldBack()) {
@@ -215,6 +226,18 @@ final class Node implements AutoCloseable {
             host.requireOwnName(self.raftAddress());
         }
         return host;
+    }
+
+    private String linkSecret() {
+        LinkLogin login = linkLogin;
+        return login == null || identity.map().nodes().size() > 1 ? config.clusterSecret() : login.standaloneSecret();
+    }
+
+    /** A Raft peer can write anything, so knowing the secret counts only as long as it does for a link. */
+    private boolean admitsRaftPeer(SocketAddress peer) {
+        LinkLogin login = linkLogin;
+        return (login == null ? identity.map().nodes().size() > 1 || !config.value("cluster-secret").isEmpty()
+                : login.isSecretValid()) || MemberAddresses.contain(identity.map(), peer);
     }
 
     private Front newFront(List<CommandSpec> commands) {
@@ -277,23 +300,43 @@ final class Node implements AutoCloseable {
             dump.saveAt(new SavePoints(value));
             return null;
         });
-        var _ = loops.next().scheduleWithFixedDelay(() -> {
+        every(LOOK_MILLIS, "save points", () -> {
             if (Placement.hasAll(identity.map(), identity.nodeId())) {
                 dump.look(System.currentTimeMillis());
             }
-        }, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        var _ = loops.next().scheduleWithFixedDelay(mirror::tick, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        var _ = loops.next().scheduleWithFixedDelay(backups::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
-        var _ = loops.next().scheduleWithFixedDelay(feeds::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        });
+        every(LOOK_MILLIS, "replication stream", mirror::tick);
+        every(LOOK_MILLIS, "backup scheduler", backups::look);
+        every(EVICTION_MILLIS, "eviction", groupSettings::evictIfFull);
+        every(LOOK_MILLIS, "change feeds", feeds::look);
+    }
+
+    private void every(int millis, String name, Runnable task) {
+        var _ = loops.next().scheduleWithFixedDelay(
+                BackgroundFailures.guarded(name, task), millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Whoever leads the first group; where not all nodes have every group, the first one that has. */
     private boolean keepsBackups() {
+        ClusterMap.Node writer = backupWriter();
+        return writer == null ? groups.getFirst().raft().leadership().isLeader()
+                : writer.id().equals(identity.nodeId());
+    }
+
+    /** Null if the leader of group 0 writes the backups. */
+    private ClusterMap.@Nullable Node backupWriter() {
         ClusterMap map = identity.map();
-        List<String> whole =
-                map.nodes().stream().map(ClusterMap.Node::id).filter(node -> Placement.hasAll(map, node)).toList();
-        return whole.isEmpty() || whole.size() == map.nodes().size() ? groups.getFirst().raft().leadership().isLeader()
-                : whole.getFirst().equals(identity.nodeId());
+        List<ClusterMap.Node> whole = map.nodes().stream().filter(node -> Placement.hasAll(map, node.id())).toList();
+        return whole.isEmpty() || whole.size() == map.nodes().size() ? null : whole.getFirst();
+    }
+
+    /** The leader of group 0, of which every node is a member, notices that the writer is down. */
+    private String backupVacancy() {
+        ClusterMap.Node writer = backupWriter();
+        boolean down = writer != null && groups.getFirst().raft().status().followers().stream()
+                .anyMatch(follower -> follower.peer().equals(writer.raftAddress()) && !follower.alive());
+        return writer != null && down
+                ? "node " + writer.clusterAddress() + ", which has all groups and writes the backups, is down" : "";
     }
 
     private Groups allGroups() {
@@ -307,7 +350,7 @@ final class Node implements AutoCloseable {
         Groups all = allGroups();
         SlotMoves slots = new SlotMoves(groups, all, settings.number("move-bytes-per-second-max"));
         LoanSteward loans = new LoanSteward(groups, all);
-        var _ = loops.next().scheduleWithFixedDelay(loans::look, LOANS_MILLIS, LOANS_MILLIS, TimeUnit.MILLISECONDS);
+        every(LOANS_MILLIS, "transaction recovery", loans::look);
         GroupSteward steward = new GroupSteward(groups, all, others);
         LeaderSpread spread = new LeaderSpread(() -> groups.stream()
                 .map(group -> new LedGroup(group, identity, view::wishes)).toList(),
@@ -316,13 +359,13 @@ final class Node implements AutoCloseable {
             @Override
             public void comes(HostedGroup group) {
                 feeds.add(group);
-                mirror.groupsChanged();
+                mirror.groupAdded(group);
             }
 
             @Override
             public void goes(HostedGroup group) {
                 feeds.remove(group);
-                mirror.groupsChanged();
+                mirror.groupRemoved(group);
             }
 
             @Override
@@ -333,7 +376,7 @@ final class Node implements AutoCloseable {
         ReplicaSteward places = new ReplicaSteward(groups, all, others, settings.number("replace-dead-after-seconds"));
         LoadSteward balance = new LoadSteward(groups.getFirst(), all, others, settings.number("balance-after-seconds"));
         view.movers(slots::doing, balance::next);
-        var _ = loops.next().scheduleWithFixedDelay(() -> {
+        every(LOOK_MILLIS, "cluster controllers", () -> {
             spread.look(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             members.look();
             slots.look();
@@ -342,7 +385,7 @@ final class Node implements AutoCloseable {
             places.look();
             balance.look();
             routes.elsewhere().look(groups.getFirst().cluster().groups().founding());
-        }, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        });
         return slots;
     }
 

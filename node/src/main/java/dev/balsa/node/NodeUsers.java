@@ -47,7 +47,12 @@ final class NodeUsers {
             front.aclLog().lengthMax(Kind.toInt(value));
             return null;
         });
+        users.links().secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
         configure(config, front);
+        if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
+            LOG.warn("requirepass has no effect, and clients need no password: the aclfile or a user line defines the"
+                    + " default user without one. Give that user a password there");
+        }
         if (config.members().size() > 1 && config.clusterSecret().isEmpty()) {
             users.unsafe("users need cluster-secret, the same on every node: without it anybody who reaches a cluster"
                     + " port could pass for a node. Set it and start the nodes again");
@@ -56,6 +61,11 @@ final class NodeUsers {
         Path file = config.dir().resolve(FILE);
         if (Files.exists(file)) {
             users.take(read(file));
+        }
+        if (config.clusterPort() != 0 && !users.links().isSecretValid()) {
+            LOG.warn("proxies and new nodes cannot log in: cluster-secret is not set, and the default user"
+                    + " does not have"
+                    + " all rights with requirepass. Set cluster-secret");
         }
         AtomicBoolean warned = new AtomicBoolean(warn(config, configured, users));
         for (HostedGroup group : groups) {

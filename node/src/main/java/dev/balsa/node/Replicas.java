@@ -14,6 +14,7 @@ import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftLimits;
 import dev.balsa.raft.jraft.JRaftHost;
+import dev.balsa.raft.jraft.ReplicaCheck;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,14 @@ final class Replicas implements AutoCloseable {
         this.raft = raft;
         this.shared = shared;
         this.groups = groups;
+    }
+
+    /** Checks the files of all replicas that {@link #start} will open, and changes nothing. */
+    static void verify(Path directory, ClusterMap map, ClusterMap.Node self) {
+        for (ClusterMap.Group group : map.groups()) {
+            String name = "g" + group.id();
+            ReplicaCheck.verify(name, directory.resolve(name), self.raftAddress());
+        }
     }
 
     /** Opens those that the map has. Comes before everything else. */

@@ -5,7 +5,6 @@ import dev.balsa.proto.acl.User;
 import dev.balsa.proto.acl.UserDraft;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proxy.config.ConfigText;
-import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -28,8 +27,7 @@ public final class Users {
     private volatile long version;
     private volatile boolean newUsersHaveAllChannels;
     private volatile String unsafe = "";
-    private final Account links;
-    private volatile byte[] linkProof = LinkSecret.proof("");
+    private final LinkLogin links;
     private String requirepass = "";
     private BiConsumer<Account, User> listener = (_, _) -> {};
 
@@ -38,7 +36,7 @@ public final class Users {
         this.index = index;
         ofDefault = new Account(newDefault());
         accounts.put(User.DEFAULT, ofDefault);
-        links = new Account(newDefault());
+        links = new LinkLogin(newDefault(), ofDefault::user);
     }
 
     private User newDefault() {
@@ -93,17 +91,9 @@ public final class Users {
         return account != null && account.user().accepts(password) ? account : null;
     }
 
-    /** What links of other fronts have to know. */
-    public void link(String secret) {
-        linkProof = LinkSecret.proof(secret);
-    }
-
-    /**
-     * Another front, which looks after its clients' rights itself; null if it does not prove to be one. It stands in no
-     * list.
-     */
-    public @Nullable Account authenticateLink(byte[] proof) {
-        return MessageDigest.isEqual(linkProof, proof) ? links : null;
+    /** Authenticates nodes and proxies, which check their clients' rights themselves and are in no list of users. */
+    public LinkLogin links() {
+        return links;
     }
 
     public synchronized Definition definition() {
@@ -134,6 +124,7 @@ public final class Users {
             return unsafe;
         }
         requirepass = password;
+        links.requirepass(password);
         UserDraft draft = draft(ofDefault.user());
         apply(draft, List.of("resetpass", password.isEmpty() ? "nopass" : ">" + ConfigText.latin(password)));
         replace(ofDefault, draft.toUser());
@@ -221,6 +212,7 @@ public final class Users {
         User before = account.user();
         account.user(now);
         listener.accept(account, before);
+        links.revoke().forEach(link -> listener.accept(link, link.user()));
     }
 
     /** Rules of commands that this process does not know, because another's version is newer, are left out. */

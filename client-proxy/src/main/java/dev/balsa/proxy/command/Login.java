@@ -76,7 +76,7 @@ final class Login {
     private static boolean login(Caller client, String user, byte[] password, String command) {
         Users users = client.front().users();
         Account account = !isLink(client, user) ? users.authenticate(user, password)
-                : client.peer().mayBeLink() ? users.authenticateLink(password) : null;
+                : client.front().authenticateLink(client.peer(), password);
         if (account == null) {
             client.front().denied(Denial.Reason.AUTH, "toplevel", command, user, client.info().strip());
             return false;

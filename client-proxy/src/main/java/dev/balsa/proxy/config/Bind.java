@@ -37,6 +37,20 @@ public final class Bind {
         }, port);
     }
 
+    /**
+     * Chooses the address for a port that listens on a single one: the address of {@code host} if it is in the list,
+     * else the first that other machines can reach. The host name may not resolve yet.
+     */
+    public static String oneOf(List<String> addresses, String host) {
+        if (addresses.isEmpty() || addresses.stream().anyMatch(address -> address.matches("-?[*]|-?0[.]0[.]0[.]0"))) {
+            return "0.0.0.0";
+        }
+        InetSocketAddress own = new InetSocketAddress(host, 0);
+        return name(addresses.stream().filter(address -> at(address, 0).equals(own)).findFirst()
+                .or(() -> addresses.stream().filter(address -> !isLoopback(List.of(address))).findFirst())
+                .orElse(addresses.getFirst()));
+    }
+
     private static String name(String address) {
         return isOptional(address) ? address.substring(1) : address;
     }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes values into a configuration file: in place of the line that was there, or at the end; everything else,
@@ -87,7 +89,9 @@ public final class ConfigRewrite {
     private String line(String name, String value) {
         Directive directive = table.find(name);
         boolean words = directive != null && directive.kind().words() != 1;
-        return name + " " + (words && !value.isEmpty() ? value : ConfigFile.quote(value));
+        return name + " " + (words && !value.isEmpty() ? Stream.of(value.split(" ", -1))
+                .map(word -> word.matches("[!#-&(-~]*") ? word : ConfigFile.quote(word))
+                .collect(Collectors.joining(" ")) : ConfigFile.quote(value));
     }
 
     private static void replace(Path file, List<String> lines) throws IOException {

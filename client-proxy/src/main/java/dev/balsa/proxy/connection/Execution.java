@@ -105,7 +105,7 @@ final class Execution implements Requests {
         }
         boolean queued = !usual && transactions.queues(entry);
         long queuedBytes = transactions.queuedBytes();
-        if (!serve(entry, args)) {
+        if (!serve(entry, Access.withoutSecrets(client, entry, args))) {
             return false;
         }
         Tracking tracking = client.trackingOrNull();

@@ -3,8 +3,6 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.front.Credentials;
-import dev.balsa.proxy.front.Front;
-import dev.balsa.proxy.front.Peer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.nio.charset.StandardCharsets;
@@ -29,12 +27,6 @@ final class ProtectedMode {
             + "the above things in order for the server to start accepting connections from the outside.";
 
     private ProtectedMode() {}
-
-    /** Whether a client is not to be served. */
-    static boolean keepsOut(Front front, Channel client) {
-        return front.settings().protectedMode() && !Peer.isLocal(client)
-                && front.users().defaultAccount().user().noPassword();
-    }
 
     static void refuse(Channel client) {
         byte[] line = ("-" + DENIED + "\r\n").getBytes(StandardCharsets.US_ASCII);

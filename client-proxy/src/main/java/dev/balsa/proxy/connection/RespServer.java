@@ -144,7 +144,7 @@ public final class RespServer implements AutoCloseable {
         if (file.isEmpty()) {
             IoTransport.keepAlive(client, front.settings().keepaliveSeconds());
         }
-        boolean keptOut = file.isEmpty() && ProtectedMode.keepsOut(front, client);
+        boolean keptOut = file.isEmpty() && front.keepsOut(client);
         if (tls != null) {
             client.pipeline().addLast(tls.handler(client), new HandshakeWatch());
         }

@@ -7,6 +7,8 @@ import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.GroupEnvelope;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a connection's user may do what it asks for. Stateless; runs on the connection's loop. */
@@ -45,7 +47,28 @@ public final class Access {
     }
 
     private static @Nullable Denial check(User user, CommandEntry entry, Args args) {
-        return isBetweenFronts(entry.name()) ? new Denial(Reason.COMMAND, 0) : user.check(entry, args);
+        // These two show the names or values of all keys.
+        boolean reveals = entry.name().equals("balsa|slow") || entry.name().equals("balsa|keys");
+        return isBetweenFronts(entry.name()) || reveals && !user.readsEveryKey(entry, args)
+                ? new Denial(Reason.COMMAND, 0) : user.check(entry, args);
+    }
+
+    /**
+     * Marks the CONFIG GET of a restricted user, so that the node which answers leaves the secrets out. That node may
+     * see only the link of a proxy.
+     */
+    public static Args withoutSecrets(Client client, CommandEntry entry, Args args) {
+        if (client.session().account().user().unrestricted()) {
+            return args;
+        }
+        CommandEntry served =
+                entry.name().equals("balsa|at") ? client.front().commands().find(GroupEnvelope.inner(args)) : entry;
+        if (served == null || !served.name().equals("config|get")) {
+            return args;
+        }
+        byte[][] words = new byte[args.count() + 1][];
+        Arrays.setAll(words, i -> i < args.count() ? args.copy(i) : Secrets.HIDE.getBytes(StandardCharsets.US_ASCII));
+        return Args.of(words);
     }
 
     /** What they carry inside is not seen here, so they are for fronts, and for users who may everything. */

@@ -6,6 +6,7 @@ import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.AclLog;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Users;
@@ -17,11 +18,15 @@ import dev.balsa.proxy.buffer.RequestMemory;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.tracking.Invalidations;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What all listeners of a process share: settings, commands, clients, statistics, routing. Thread-safe. */
 public final class Front {
@@ -42,6 +47,7 @@ public final class Front {
     private final ReplyMemory replyMemory = new ReplyMemory();
     private final ConcurrentHashMap<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
     private final AtomicInteger scriptFlushes = new AtomicInteger();
+    private volatile Predicate<SocketAddress> members = _ -> false;
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
 
@@ -57,7 +63,6 @@ public final class Front {
         this.users = new Users(this.commands);
         settings.onRequirepass(users::requirepass);
         settings.onTrackedKeys(invalidations::keysMax);
-        users.link(settings.linkSecret());
         users.onChange((account, before) -> clients.select(client -> client.session().account() == account)
                 .forEach(client -> client.userChanged(before)));
     }
@@ -92,6 +97,22 @@ public final class Front {
     /** Who may do what. */
     public Users users() {
         return users;
+    }
+
+    /** @param addresses recognizes the other nodes of the cluster by their addresses */
+    public void members(Predicate<SocketAddress> addresses) {
+        members = addresses;
+    }
+
+    /** Whether protected mode refuses anonymous clients on this connection. */
+    public boolean keepsOut(Channel client) {
+        return settings.protectedMode() && !Peer.isLocal(client) && users.defaultAccount().user().noPassword();
+    }
+
+    /** Returns the account of a node or proxy, or null if the proof is not accepted from this peer. */
+    public @Nullable Account authenticateLink(Peer peer, byte[] proof) {
+        return peer.mayBeLink() ? users.links().authenticate(proof,
+                () -> members.test(peer.channel().remoteAddress()), keepsOut(peer.channel())) : null;
     }
 
     /** Takes over what a node replies to BALSA USERS, if it is news. */

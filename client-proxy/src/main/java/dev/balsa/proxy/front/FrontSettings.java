@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class FrontSettings implements Retry.Limits {
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
-    private volatile String linkSecret = "";
     private volatile String aclFile = "";
     private volatile String shownVersion = "7.2.4";
     private volatile String role = "master";
@@ -83,16 +82,6 @@ public final class FrontSettings implements Retry.Limits {
 
     public FrontSettings aclFile(String file) {
         aclFile = file;
-        return this;
-    }
-
-    /** What other fronts prove to know, that of the cluster; empty: the cluster trusts its network. */
-    String linkSecret() {
-        return linkSecret;
-    }
-
-    public FrontSettings linkSecret(String secret) {
-        linkSecret = secret;
         return this;
     }
 

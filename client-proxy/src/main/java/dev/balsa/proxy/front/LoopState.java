@@ -4,6 +4,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -50,7 +51,8 @@ public final class LoopState {
         this.plain = front.newRouter(Mode.PLAIN);
         this.cluster = front.newRouter(Mode.CLUSTER);
         this.scripts = new KnownScripts(front::scriptFlushes);
-        var _ = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("client sweep", this::sweep),
+                SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     public EventLoop loop() {

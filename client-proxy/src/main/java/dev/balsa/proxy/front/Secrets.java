@@ -9,6 +9,9 @@ public final class Secrets {
     /** What is shown in their place. */
     public static final String SHOWN = "(redacted)";
 
+    /** A pattern of CONFIG GET that matches no directive, and asks for secrets to be redacted. */
+    public static final String HIDE = "(hide secrets)";
+
     private Secrets() {}
 
     /** Whether argument {@code i} is one. */

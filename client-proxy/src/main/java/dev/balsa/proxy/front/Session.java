@@ -203,7 +203,7 @@ public final class Session {
 
     /** Whether the client is a front, which tells the outcomes of its clients' commands apart. */
     public boolean isFront() {
-        return mode == Mode.CLUSTER && libName.equals(FrontWords.LIBRARY);
+        return mode == Mode.CLUSTER && libName.equals(FrontWords.LIBRARY) && account().user().unrestricted();
     }
 
     public String libVersion() {

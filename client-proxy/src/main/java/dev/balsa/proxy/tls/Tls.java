@@ -1,6 +1,7 @@
 package dev.balsa.proxy.tls;
 
 import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
@@ -120,7 +121,8 @@ public final class Tls implements AutoCloseable {
             looking = null;
         }
         if (worker != null && millis > 0) {
-            looking = worker.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
+            looking = worker.scheduleWithFixedDelay(BackgroundFailures.guarded("certificate reload", this::look),
+                    millis, millis, TimeUnit.MILLISECONDS);
         }
     }
 

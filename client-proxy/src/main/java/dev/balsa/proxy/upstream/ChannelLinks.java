@@ -1,5 +1,6 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
 import dev.balsa.proxy.pubsub.Channels;
@@ -64,7 +65,8 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             wanted.put(kind, new LinkedHashSet<>());
             established.put(kind, ConcurrentHashMap.newKeySet());
         }
-        looking = loop.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        looking = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("Pub/Sub links", this::look),
+                LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         channels.source(this);
         invalidations.source(this);
     }

@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -44,8 +45,8 @@ final class LoopLinks {
         this.upstreams = upstreams;
         resumptions = new Resumptions(loop, upstreams, leaders, this);
         blocking = new BlockingLinks(loop, settings, leaders, this);
-        watching = loop.scheduleWithFixedDelay(this::watch, settings.pingMillis(), settings.pingMillis(),
-                TimeUnit.MILLISECONDS);
+        watching = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("link health check", this::watch),
+                settings.pingMillis(), settings.pingMillis(), TimeUnit.MILLISECONDS);
     }
 
     void submit(String address, Request request, Args args, int group) {

@@ -3,6 +3,7 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.tls.TlsLinks;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param backoffMaxMillis longest pause between two connection attempts
  */
 public record UpstreamSettings(
-        String secret,
+        Supplier<String> secret,
         @Nullable TlsLinks tls,
         int inFlightMaxBytes,
         int connectTimeoutMillis,
@@ -30,20 +31,25 @@ public record UpstreamSettings(
 
     /** What suits a cluster in one place. */
     public static final UpstreamSettings DEFAULT =
-            new UpstreamSettings("", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500);
+            new UpstreamSettings(() -> "", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500);
 
     /** Without the secret: records end up in logs. */
     @Override
     public String toString() {
-        return "UpstreamSettings[secret=" + (secret.isEmpty() ? "none" : "***") + ", tls=" + (tls != null) + "]";
+        return "UpstreamSettings[secret=" + (secret.get().isEmpty() ? "none" : "***") + ", tls=" + (tls != null) + "]";
     }
 
     /** What a link gives in the place of a password. */
     String proof() {
-        return new String(LinkSecret.proof(secret), StandardCharsets.US_ASCII);
+        return new String(LinkSecret.proof(secret.get()), StandardCharsets.US_ASCII);
     }
 
     public UpstreamSettings withSecret(String ofCluster) {
+        return withSecret(() -> ofCluster);
+    }
+
+    /** @param ofCluster asked for each new link */
+    public UpstreamSettings withSecret(Supplier<String> ofCluster) {
         return new UpstreamSettings(ofCluster, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
                 pingTimeoutMillis, idleMillis, backoffMaxMillis);
     }

@@ -120,9 +120,9 @@ class UsersTest {
 
     @Test
     void a_link_proves_the_secret() {
-        users.link("s");
-        assertThat(users.authenticateLink(LinkSecret.proof("s"))).isNotNull();
-        assertThat(users.authenticateLink(LinkSecret.proof("t"))).isNull();
+        users.links().secret("s", true);
+        assertThat(users.links().authenticate(LinkSecret.proof("s"), () -> false, false)).isNotNull();
+        assertThat(users.links().authenticate(LinkSecret.proof("t"), () -> false, false)).isNull();
         assertThat(users.authenticate(LinkSecret.USER, LinkSecret.proof("s"))).isNull();
         assertThat(users.planSet(LinkSecret.USER, List.of("on"))).isInstanceOf(Plan.Refused.class);
     }

@@ -38,8 +38,7 @@ class ProtectedModeTest {
 
     @BeforeEach
     void protect() {
-        cluster.settings.linkSecret("dummy");
-        cluster.front.users().link("dummy");
+        cluster.front.users().links().secret("dummy", true);
         cluster.settings.protectedMode(true);
     }
 

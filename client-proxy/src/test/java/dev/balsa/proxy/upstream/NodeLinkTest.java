@@ -39,8 +39,9 @@ import org.junit.jupiter.api.condition.OS;
 class NodeLinkTest {
     /** Takes a node for gone only when its connection is, however long the machine stands still. */
     private static final UpstreamSettings CALM =
-            new UpstreamSettings("", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100);
-    private static final UpstreamSettings QUICK = new UpstreamSettings("", null, 1 << 20, 20_000, 20, 500, 60_000, 100);
+            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100);
+    private static final UpstreamSettings QUICK =
+            new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 500, 60_000, 100);
 
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final EventLoop loop = loops.next();
@@ -192,7 +193,7 @@ class NodeLinkTest {
     @Test
     void a_node_that_never_greets_refuses_everything() throws Exception {
         try (ScriptedNode node = new ScriptedNode(_ -> ScriptedNode.SILENCE)) {
-            var impatient = new UpstreamSettings("", null, 1 << 20, 500, 20, 20_000, 60_000, 100);
+            var impatient = new UpstreamSettings(() -> "", null, 1 << 20, 500, 20, 20_000, 60_000, 100);
             assertThat(write("SET a 1").on(group(node.address(), impatient)).outcome())
                     .isEqualTo("NotLeader() SET a 1");
             assertThat(node.asked).isEmpty();
@@ -285,7 +286,7 @@ class NodeLinkTest {
     void too_many_bytes_in_flight_are_refused_as_busy() throws Exception {
         try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : ScriptedNode.SILENCE)) {
             Backend group = group(
-                    node.address(), new UpstreamSettings("", null, 1000, 20_000, 1000, 20_000, 60_000, 100));
+                    node.address(), new UpstreamSettings(() -> "", null, 1000, 20_000, 1000, 20_000, 60_000, 100));
             Asked first = write("SET a " + "x".repeat(2000)).on(group);
             assertThat(write("SET b 1").on(group).outcome()).startsWith("Busy(");
             assertThat(first.answer.isDone()).isFalse();

@@ -29,9 +29,14 @@ public final class Archive {
 
     /** All that are whole, the oldest first. */
     public List<Backup> backups() throws IOException {
+        return backups(store.list(""));
+    }
+
+    private List<Backup> backups(List<Store.Item> items) throws IOException {
         List<Backup> found = new ArrayList<>();
-        for (Store.Item item : store.list("")) {
-            if (item.name().endsWith(Backup.MANIFEST)) {
+        for (Store.Item item : items) {
+            // A manifest at a deeper level belongs to another destination.
+            if (item.name().endsWith(Backup.MANIFEST) && item.name().indexOf('/') == item.name().lastIndexOf('/')) {
                 String id = item.name().substring(0, item.name().length() - Backup.MANIFEST.length());
                 try (InputStream in = store.open(item.name())) {
                     found.add(Backup.of(id, in.readAllBytes()));
@@ -42,25 +47,32 @@ public final class Archive {
         return found;
     }
 
-    /** As {@link #backups}. @throws UserError if there are none */
-    public List<Backup> someBackups() throws IOException {
-        List<Backup> found = backups();
+    /**
+     * The content of a destination at one time.
+     *
+     * @param backups not empty, the oldest first
+     */
+    public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {}
+
+    /** Lists the destination once. @throws UserError if it has no backup */
+    public Catalog catalog() throws IOException {
+        List<Store.Item> items = store.list("");
+        List<Backup> found = backups(items);
         if (found.isEmpty()) {
             throw new UserError("there are no backups in " + store + ": 'balsa backup now' writes one");
         }
-        return found;
+        return new Catalog(found, new LogIndex(items), userVersions(items));
+    }
+
+    private static List<UserVersion> userVersions(List<Store.Item> items) {
+        return items.stream().map(Store.Item::name).filter(name -> name.startsWith(UserVersion.FOLDER))
+                .map(UserVersion::of).filter(Objects::nonNull)
+                .sorted(Comparator.comparing(UserVersion::since)).toList();
     }
 
     public Backup backup(String id) throws IOException {
         return backups().stream().filter(backup -> backup.id().equals(id)).findFirst().orElseThrow(
                 () -> new UserError("there is no backup '" + id + "' in " + store + ": see 'balsa backup list'"));
-    }
-
-    /** What counts of a piece of the log: from one place to another. */
-    record Part(LogPiece piece, long from, long to) {
-        boolean isWhole() {
-            return to == piece.to();
-        }
     }
 
     /**
@@ -70,48 +82,9 @@ public final class Archive {
      */
     record End(String stream, long place, Map<Integer, Long> last) {}
 
-    /** The log that leads on from a backup without a gap, also where another node took over. */
-    List<Part> log(Backup backup) throws IOException {
-        List<Part> chain = new ArrayList<>();
-        String stream = backup.stream();
-        long place = backup.to();
-        while (true) {
-            List<String> names = store.list(LogPiece.folder(stream)).stream().map(Store.Item::name).toList();
-            List<Part> own = chain(names.stream().map(LogPiece::of).filter(Objects::nonNull).toList(), place);
-            long start = place;
-            long end = own.isEmpty() ? place : own.getLast().to();
-            LogJoint joint = names.stream().map(LogJoint::of).filter(Objects::nonNull)
-                    .filter(one -> one.place() >= start && one.place() <= end)
-                    .max(Comparator.comparing(LogJoint::since)).orElse(null);
-            if (joint == null) {
-                chain.addAll(own);
-                return chain;
-            }
-            own.stream().filter(part -> part.from() < joint.place()).forEach(part -> chain.add(
-                    new Part(part.piece(), part.from(), Math.min(part.to(), joint.place()))));
-            stream = joint.next();
-            place = joint.from();
-        }
-    }
-
-    private static List<Part> chain(List<LogPiece> all, long from) {
-        List<Part> chain = new ArrayList<>();
-        long place = from;
-        while (true) {
-            long at = place;
-            LogPiece next = all.stream().filter(piece -> piece.from() <= at && piece.to() > at)
-                    .max(Comparator.comparingLong(LogPiece::to)).orElse(null);
-            if (next == null) {
-                return chain;
-            }
-            chain.add(new Part(next, place, next.to()));
-            place = next.to();
-        }
-    }
-
     /** Where the log behind a backup ends. */
     End end(Backup backup) throws IOException {
-        List<Part> log = log(backup);
+        List<LogIndex.Part> log = new LogIndex(store.list(LogPiece.FOLDER)).after(backup);
         String name = log.isEmpty() ? backup.id() + Backup.CHANGES : log.getLast().piece().name();
         byte[] tail = {};
         try (InputStream in = store.open(name)) {
@@ -126,48 +99,44 @@ public final class Archive {
                 Mark.last(new String(tail, StandardCharsets.ISO_8859_1)));
     }
 
-    private List<LogPiece> pieces(String beginning) throws IOException {
-        return store.list(beginning).stream().map(item -> LogPiece.of(item.name())).filter(Objects::nonNull).toList();
-    }
-
-    /** Up to when the log goes on from a backup; its own moment if there is none. */
-    public Instant logEnd(Backup backup) throws IOException {
-        List<Part> log = log(backup);
-        return log.isEmpty() ? backup.moment() : log.getLast().piece().moment();
-    }
-
     /**
      * Deletes what is not needed for any moment since {@code keep} ago; the newest backup always stays. Returns how
      * many went.
      */
     public int prune(Duration keep) throws IOException {
         Instant since = Instant.now().minus(keep);
-        List<Backup> all = backups();
+        List<Store.Item> items = store.list("");
+        List<Backup> all = backups(items);
         int gone = 0;
         while (gone + 1 < all.size() && !all.get(gone + 1).moment().isAfter(since)) {
             Backup old = all.get(gone++);
             // Without its manifest it is no backup any more, whenever this ends.
             store.delete(old.id() + Backup.MANIFEST);
             store.delete(old.id() + Backup.CHANGES);
+            store.delete(old.id() + Backup.USERS);
             store.delete(old.id() + Backup.DATA);
         }
         List<Backup> left = all.subList(gone, all.size());
-        for (LogPiece piece : pieces(LogPiece.FOLDER)) {
-            boolean needed = left.stream().anyMatch(
-                    backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
-            boolean old = !left.isEmpty() && piece.moment().isBefore(left.getFirst().moment());
-            if (!needed && old) {
-                store.delete(piece.name());
-            }
-        }
-        for (Store.Item item : store.list(LogPiece.FOLDER)) {
-            LogJoint joint = LogJoint.of(item.name());
-            if (joint != null && !left.isEmpty() && joint.since().isBefore(left.getFirst().moment())) {
+        for (Store.Item item : items) {
+            if (!left.isEmpty() && isObsolete(item.name(), left)) {
                 store.delete(item.name());
             }
         }
         store.tidy();
         return gone;
+    }
+
+    /** Whether a name is that of a part of the log which none of the remaining backups needs. */
+    private static boolean isObsolete(String name, List<Backup> left) {
+        Instant oldest = left.getFirst().moment();
+        LogPiece piece = LogPiece.of(name);
+        if (piece != null) {
+            return piece.moment().isBefore(oldest) && left.stream()
+                    .noneMatch(backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
+        }
+        LogJoint joint = LogJoint.of(name);
+        UserVersion users = UserVersion.of(name);
+        return joint != null && joint.since().isBefore(oldest) || users != null && users.since().isBefore(oldest);
     }
 
     @Override

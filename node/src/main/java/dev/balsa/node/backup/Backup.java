@@ -6,14 +6,20 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /*
  * A backup is an appendonly directory: redis-server and `balsa import` load it as it stands.
  *
  *     ID/data.rdb                      all groups, each a little before the moment
  *     ID/changes.aof                   what they did up to the moment, some milliseconds
+ *     ID/users.acl                     the users, as an aclfile
  *     ID/appendonly.aof.manifest       names both, and in remarks all that is below; written last
  *     log/STREAM/FROM-TO-MILLIS.aof    what came later, if the log is kept
+ *     users/MILLIS.acl                 the users whenever they changed, if the log is kept
+ *
+ * Revision 2 adds the users and logs the expiration of hash fields. Readers of version 1 can ignore both, so the
+ * revision is a remark of its own.
  */
 
 /**
@@ -24,8 +30,12 @@ import java.util.Map;
  * @param stream in which a node has told of each change
  * @param from place in the stream where the changes in it begin
  * @param to place in the stream that is the moment
+ * @param users null if the backup has none
  */
-public record Backup(String id, Instant moment, String stream, long from, long to, Part data, Part changes) {
+public record Backup(String id, Instant moment, String stream, long from, long to, Part data, Part changes,
+        @Nullable Part users, int revision) {
+    static final int REVISION = 2;
+    static final String USERS = "/users.acl";
     static final String MANIFEST = "/appendonly.aof.manifest";
     static final String DATA = "/data.rdb";
     static final String CHANGES = "/changes.aof";
@@ -61,6 +71,8 @@ public record Backup(String id, Instant moment, String stream, long from, long t
                 + REMARK + "to " + to + "\n"
                 + REMARK + "data " + data + "\n"
                 + REMARK + "changes " + changes + "\n"
+                + (users == null ? "" : REMARK + "users " + users + "\n")
+                + REMARK + "revision " + revision + "\n"
                 + "file data.rdb seq 1 type b\n"
                 + "file changes.aof seq 1 type i\n";
         return text.getBytes(StandardCharsets.US_ASCII);
@@ -84,7 +96,9 @@ public record Backup(String id, Instant moment, String stream, long from, long t
             return new Backup(id, Instant.ofEpochMilli(Long.parseLong(said.getOrDefault("moment", ""))),
                     said.getOrDefault("stream", ""), Long.parseLong(said.getOrDefault("from", "")),
                     Long.parseLong(said.getOrDefault("to", "")), Part.of(said.getOrDefault("data", "")),
-                    Part.of(said.getOrDefault("changes", "")));
+                    Part.of(said.getOrDefault("changes", "")),
+                    said.containsKey("users") ? Part.of(said.getOrDefault("users", "")) : null,
+                    Integer.parseInt(said.getOrDefault("revision", "1")));
         } catch (NumberFormatException | IOException e) {
             throw new IOException("the backup " + id + " is damaged: its manifest is not whole", e);
         }

@@ -1,8 +1,8 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.Failure;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Keeps backups as the directives say, on the one node of the cluster whose turn it is. Thread-safe by its lock. */
 public final class BackupDuty implements AutoCloseable {
@@ -23,26 +25,33 @@ public final class BackupDuty implements AutoCloseable {
 
     private final Origin origin;
     private final BooleanSupplier turn;
+    private final Supplier<String> vacancy;
     private final Path spool;
     private final Map<String, String> wanted = new HashMap<>();
     private Map<String, String> done = Map.of();
     private volatile boolean standby;
+    private volatile String vacant = "";
     private @Nullable Thread thread;
     private volatile @Nullable Keeper keeper;
     private volatile Keeper.Figures without = Keeper.Figures.NONE;
 
     /**
      * @param turn whether it is this node's turn
+     * @param vacancy why no node can write backups, as far as this node is responsible for knowing; else empty
      * @param spool where changes wait while the place for backups takes none
      */
-    public BackupDuty(Settings settings, Origin origin, BooleanSupplier turn, Path spool) {
+    public BackupDuty(Settings settings, Origin origin, BooleanSupplier turn, Supplier<String> vacancy, Path spool) {
+        this.vacancy = vacancy;
         this.origin = origin;
         this.turn = turn;
         this.spool = spool;
         for (String name : DIRECTIVES) {
             settings.onChange(name, value -> {
-                want(name, value);
-                return null;
+                String problem = name.equals("backup-to") ? Stores.problem(value) : null;
+                if (problem == null) {
+                    want(name, value);
+                }
+                return problem;
             });
         }
         settings.onChange("backup-standby", value -> {
@@ -57,10 +66,13 @@ public final class BackupDuty implements AutoCloseable {
 
     /** Begins or ends, if need be. Called each second. */
     public synchronized void look() {
-        Map<String, String> now = turn.getAsBoolean() && !wanted.getOrDefault("backup-to", "").isEmpty()
-                ? Map.copyOf(wanted) : Map.of();
-        origin.standBy(standby && !wanted.getOrDefault("backup-to", "").isEmpty()
-                && wanted.getOrDefault("backup-log", "").equals("yes"));
+        Map<String, String> now = turn.getAsBoolean() && isConfigured() ? Map.copyOf(wanted) : Map.of();
+        origin.standBy(standby && isConfigured() && wanted.getOrDefault("backup-log", "").equals("yes"));
+        String absent = isConfigured() ? vacancy.get() : "";
+        if (!absent.isEmpty() && !absent.equals(vacant)) {
+            LOG.warn("no backups are written: {}", absent);
+        }
+        vacant = absent;
         if (!now.equals(done)) {
             close();
             done = now;
@@ -82,11 +94,15 @@ public final class BackupDuty implements AutoCloseable {
                             new Keeper.Plan(Times.of(plan.getOrDefault("backup-every", "")),
                                     keep.isEmpty() ? null : Times.of(keep),
                                     plan.getOrDefault("backup-log", "").equals("yes"), spool),
-                            line -> LOG.info("backups: {}", line));
+                            line -> LOG.atLevel(line.matches("(?s)(failed|broken|waiting) .*") ? Level.WARN
+                                    : Level.INFO).log("backups: {}", line));
                     tell(now, Keeper.Figures.NONE);
                     now.run();
-                } catch (IOException | UserError e) {
-                    String why = String.valueOf(e instanceof IOException io ? Failure.reason(io) : e.getMessage());
+                } catch (IOException | RuntimeException | Error e) {
+                    if (!(e instanceof IOException || e instanceof UserError)) {
+                        BackgroundFailures.record("backups", e);
+                    }
+                    String why = Keeper.reason(e);
                     LOG.warn("no backups are kept, and it is tried again in a minute: {}", why);
                     tell(null, new Keeper.Figures(place, List.of(), 0, false, why));
                 }
@@ -108,7 +124,13 @@ public final class BackupDuty implements AutoCloseable {
     /** How it goes. */
     public Keeper.Figures figures() {
         Keeper now = keeper;
-        return now == null ? without : now.figures();
+        String absent = vacant;
+        return now != null ? now.figures()
+                : absent.isEmpty() ? without : new Keeper.Figures("", List.of(), 0, false, absent);
+    }
+
+    private boolean isConfigured() {
+        return !wanted.getOrDefault("backup-to", "").isEmpty();
     }
 
     /** Has a backup begin at once. False: one is being written, or this node keeps none. */

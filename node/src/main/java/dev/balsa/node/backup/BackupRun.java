@@ -1,5 +1,6 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.node.cli.error.UserError;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongConsumer;
 
@@ -35,8 +37,11 @@ public final class BackupRun {
             Backup.Part data = put(store, id + Backup.DATA, into -> copy.data(into, progress));
             byte[] changes = copy.changes();
             long millis = lastMoment(changes);
+            List<String> users = origin.users();
             Backup backup = new Backup(id, Instant.ofEpochMilli(millis), copy.stream(), copy.from(),
-                    copy.from() + changes.length, data, put(store, id + Backup.CHANGES, into -> into.write(changes)));
+                    copy.from() + changes.length, data, put(store, id + Backup.CHANGES, into -> into.write(changes)),
+                    users == null ? null : put(store, id + Backup.USERS, into -> into.write(UserVersion.file(users))),
+                    Backup.REVISION);
             store.put(id + Backup.MANIFEST, into -> into.write(backup.manifest()));
             return backup;
         } catch (IOException | RuntimeException e) {
@@ -49,7 +54,8 @@ public final class BackupRun {
         try {
             store.delete(id + Backup.DATA);
             store.delete(id + Backup.CHANGES);
-        } catch (IOException e) {
+            store.delete(id + Backup.USERS);
+        } catch (IOException | UserError e) {
             // Without a manifest they count for nothing.
         }
     }

@@ -1,23 +1,31 @@
 package dev.balsa.node.backup;
 
 import dev.balsa.node.files.WholeFile;
+import dev.balsa.raft.segment.DiskSync;
 import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A folder, maybe of another machine. Immutable. */
 final class FolderStore implements Store {
     private static final String DRAFT = ".part";
-    private static final Duration ABANDONED = Duration.ofDays(1);
+    /** {@code log/STREAM/FILE} is the deepest name. */
+    private static final int DEPTH_MAX = 3;
 
     private final Path folder;
 
@@ -29,7 +37,7 @@ final class FolderStore implements Store {
     public void put(String name, Content content) throws IOException {
         Path file = folder.resolve(name);
         Path parent = file.toAbsolutePath().getParent();
-        Files.createDirectories(parent);
+        DiskSync.createDirectories(Objects.requireNonNull(parent));
         Path draft = Files.createTempFile(parent, "", DRAFT);
         try {
             try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
@@ -49,23 +57,42 @@ final class FolderStore implements Store {
 
     @Override
     public List<Item> list(String beginning) throws IOException {
+        return files(beginning).stream().filter(item -> !item.name().endsWith(DRAFT))
+                .sorted(Comparator.comparing(Item::name)).toList();
+    }
+
+    private List<Item> files(String beginning) throws IOException {
         List<Item> found = new ArrayList<>();
-        for (Path file : files()) {
-            String name = folder.relativize(file).toString().replace('\\', '/');
-            if (name.startsWith(beginning) && !name.endsWith(DRAFT)) {
-                found.add(new Item(name, Files.size(file)));
-            }
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            collect(folder, "", beginning, 1, found);
         }
-        found.sort(Comparator.comparing(Item::name));
         return found;
     }
 
-    private List<Path> files() throws IOException {
-        if (!Files.exists(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(Files::isRegularFile).toList();
+    /** Follows symbolic links. A foreign directory that cannot be read, such as lost+found, is skipped. */
+    private static void collect(Path directory, String path, String beginning, int depth, List<Item> found)
+            throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                String name = path + entry.getFileName();
+                try {
+                    BasicFileAttributes kind = Files.readAttributes(entry, BasicFileAttributes.class);
+                    if (kind.isRegularFile() && name.startsWith(beginning)) {
+                        found.add(new Item(name, kind.size()));
+                    } else if (kind.isDirectory() && depth < DEPTH_MAX
+                            && (name.startsWith(beginning) || beginning.startsWith(name + "/"))) {
+                        collect(entry, name + "/", beginning, depth + 1, found);
+                    }
+                } catch (NoSuchFileException deletedMeanwhile) {
+                    // A draft was renamed, or an old file was pruned.
+                } catch (FileSystemException unreadable) {
+                    if (name.equals("log") || Store.isOwn(name) || Store.isOwn(name + "/")) {
+                        throw unreadable;
+                    }
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(directory + " cannot be listed", e);
         }
     }
 
@@ -88,8 +115,10 @@ final class FolderStore implements Store {
     @Override
     public void tidy() throws IOException {
         Instant old = Instant.now().minus(ABANDONED);
-        for (Path file : files()) {
-            if (file.toString().endsWith(DRAFT) && Files.getLastModifiedTime(file).toInstant().isBefore(old)) {
+        for (Item item : files("")) {
+            Path file = folder.resolve(item.name());
+            if (item.name().endsWith(DRAFT) && Store.isOwn(item.name())
+                    && file.toFile().lastModified() < old.toEpochMilli()) {
                 Files.deleteIfExists(file);
             }
         }

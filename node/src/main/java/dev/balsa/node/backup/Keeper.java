@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,12 @@ public final class Keeper {
     private volatile Instant next = Instant.MIN;
     private volatile List<Backup> backups = List.of();
     private volatile Instant logged = Instant.EPOCH;
-    private volatile String trouble = "";
+    /** Each activity clears its own failure only. */
+    private volatile String logTrouble = "";
+    private volatile String copyTrouble = "";
+    private volatile String pruneTrouble = "";
+    /** The users that the destination has; null until they were read. */
+    private @Nullable List<String> users;
     private String stream = "";
     private long place;
     /** To be written as soon as there is something behind it. */
@@ -100,6 +106,7 @@ public final class Keeper {
                 told = "";
             } catch (IOException | UserError e) {
                 String what = reason(e);
+                logTrouble = what;
                 if (!what.equals(told)) {
                     out.accept("broken     " + what + "; goes on by itself");
                 }
@@ -109,12 +116,15 @@ public final class Keeper {
         }
     }
 
-    private static String reason(Exception e) {
-        return e instanceof IOException io ? Failure.reason(io) : String.valueOf(e.getMessage());
+    static String reason(Throwable e) {
+        return e instanceof IOException io ? Failure.reason(io)
+                : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 
     /** What there is to say of it. */
     public Figures figures() {
+        String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble).filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
         return new Figures(archive.toString(), backups, logged.toEpochMilli(), copying.get(), trouble);
     }
 
@@ -135,6 +145,7 @@ public final class Keeper {
                 next = Instant.MIN;
                 joint = null;
             }
+            logTrouble = "";
             stream = changes.stream();
             place = changes.from();
             try (Spool spool = new Spool(plan.spool(), place)) {
@@ -150,7 +161,12 @@ public final class Keeper {
         if (stream.isEmpty() && !backups.isEmpty()) {
             Archive.End end = archive.end(backups.getLast());
             Origin.Changes next = end.last().isEmpty() ? null : origin.after(end.last());
-            if (next != null) {
+            if (next != null && next.stream().equals(end.stream())) {
+                // This node wrote the end of the log itself, so its own offsets still hold.
+                next.close();
+                stream = end.stream();
+                place = end.place();
+            } else if (next != null) {
                 stream = next.stream();
                 place = next.from();
                 joint = new LogJoint(end.stream(), end.place(), Instant.now(), stream, place);
@@ -181,6 +197,9 @@ public final class Keeper {
             }
         } catch (IOException e) {
             spool.end(e);
+        } catch (RuntimeException | Error e) {
+            spool.end(new IOException("the reader of changes failed: " + e, e));
+            throw e;
         }
     }
 
@@ -226,17 +245,27 @@ public final class Keeper {
                     archive.store().put(before.name(), _ -> {});
                     joint = null;
                 }
+                putUsers(pieces.moment());
                 logged = pieces.moment();
-                trouble = "";
+                logTrouble = "";
                 return;
             } catch (IOException | UserError e) {
                 if (!told) {
                     out.accept("waiting    " + archive + " takes nothing: " + reason(e));
                 }
                 told = true;
-                trouble = reason(e);
+                logTrouble = reason(e);
                 Thread.sleep(AGAIN_MILLIS);
             }
+        }
+    }
+
+    /** Users are not in the change stream, so they are compared whenever a segment is written. */
+    private void putUsers(Instant moment) throws IOException {
+        List<String> now = moment.isAfter(logged) ? origin.users() : null;
+        if (now != null && !now.equals(users)) {
+            archive.store().put(new UserVersion(moment).name(), into -> into.write(UserVersion.file(now)));
+            users = now;
         }
     }
 
@@ -252,16 +281,11 @@ public final class Keeper {
         try {
             Backup backup = BackupRun.run(origin, archive, _ -> {});
             backups = Stream.concat(backups.stream(), Stream.of(backup)).toList();
-            trouble = "";
+            copyTrouble = "";
             out.accept("written    " + backup.id() + ", " + backup.bytes() + " bytes");
-            Duration keep = plan.keep();
-            int gone = keep == null ? 0 : archive.prune(keep);
-            if (gone > 0) {
-                backups = archive.backups();
-                out.accept("deleted    " + (gone == 1 ? "1 old backup" : gone + " old backups"));
-            }
-        } catch (IOException | RuntimeException e) {
-            trouble = reason(e);
+            prune();
+        } catch (IOException | RuntimeException | Error e) {
+            copyTrouble = reason(e);
             // What fails at once, as while slots move, costs little and may be right in a moment.
             long pause = Math.clamp(2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN,
                     AGAIN_SECONDS_MAX);
@@ -269,6 +293,22 @@ public final class Keeper {
             next = Instant.now().plusSeconds(pause);
         } finally {
             copying.set(false);
+        }
+    }
+
+    /** A failure here is no reason for another backup: the next one prunes again. */
+    private void prune() {
+        Duration keep = plan.keep();
+        try {
+            int gone = keep == null ? 0 : archive.prune(keep);
+            if (gone > 0) {
+                backups = archive.backups();
+                out.accept("deleted    " + (gone == 1 ? "1 old backup" : gone + " old backups"));
+            }
+            pruneTrouble = "";
+        } catch (IOException | RuntimeException e) {
+            pruneTrouble = "old backups cannot be pruned: " + reason(e);
+            out.accept("failed     " + pruneTrouble);
         }
     }
 }

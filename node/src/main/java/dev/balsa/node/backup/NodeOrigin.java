@@ -3,15 +3,21 @@ package dev.balsa.node.backup;
 import dev.balsa.node.cli.error.Failure;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.SourceLink;
+import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A node that is reached by its port for clients. It is followed as a Redis would follow it. Immutable. */
 public record NodeOrigin(SourceAddress address, Access access) implements Origin {
     private static final String THE_SOURCE = "the source";
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private SourceLink open() throws IOException {
         try {
@@ -65,6 +71,16 @@ public record NodeOrigin(SourceAddress address, Access access) implements Origin
         } catch (IOException | RuntimeException e) {
             link.close();
             throw e;
+        }
+    }
+
+    @Override
+    public @Nullable List<String> users() throws IOException {
+        try (RespClient client = RespClient.open(address.host() + ":" + address.port(), access, TIMEOUT_MILLIS)) {
+            client.send(RespClient.words("ACL", "LIST"));
+            return client.receive() instanceof RespReply.Array(List<RespReply> lines) ? lines.stream()
+                    .map(line -> new String(((RespReply.Bulk) line).bytes(), StandardCharsets.ISO_8859_1)).toList()
+                    : null;
         }
     }
 

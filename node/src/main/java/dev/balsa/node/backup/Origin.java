@@ -3,6 +3,7 @@ package dev.balsa.node.backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ public interface Origin {
     default @Nullable Changes after(Map<Integer, Long> last) throws IOException {
         return null;
     }
+
+    /** Returns the users as the lines of an ACL file, or null if the account may not read them. */
+    @Nullable List<String> users() throws IOException;
 
     /** Whether changes are to be remembered for {@link #after}. Called each second. */
     default void standBy(boolean wanted) {}

@@ -2,13 +2,13 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.takeover.AofReader;
-import dev.balsa.node.takeover.SlotsEmptied;
-import dev.balsa.proto.resp.Args;
+import dev.balsa.node.takeover.EntryTimes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the state of a moment into a directory, as files that a Redis loads. Single use. */
 public final class Restoration {
@@ -26,10 +26,13 @@ public final class Restoration {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Archive archive;
+    private final Archive.Catalog catalog;
     private final Path directory;
+    private final List<String> problems = new ArrayList<>();
 
-    private Restoration(Archive archive, Path directory) {
+    private Restoration(Archive archive, Path directory) throws IOException {
         this.archive = archive;
+        this.catalog = archive.catalog();
         this.directory = directory;
     }
 
@@ -42,68 +45,115 @@ public final class Restoration {
      */
     public record Wish(String id, Instant until, String before) {}
 
-    /** @return the moment that was found */
-    public static Instant fetch(Archive archive, Wish wish, Path directory) throws IOException {
+    /**
+     * @param moment the recovery point that was found
+     * @param users the lines of an ACL file; null if the backup has no users
+     * @param times null unless the log needs them to be replayed
+     * @param problems what is missing in the destination
+     */
+    public record Result(
+            Instant moment, @Nullable List<String> users, @Nullable EntryTimes times, List<String> problems) {}
+
+    public static Result fetch(Archive archive, Wish wish, Path directory) throws IOException {
         Restoration restoration = new Restoration(archive, directory);
         if (!wish.id().isEmpty()) {
             Backup backup = archive.backup(wish.id());
-            restoration.fetch(backup);
-            return backup.moment();
+            return restoration.at(backup, backup.moment(), List.of());
         }
         return wish.before().isEmpty() ? restoration.until(wish.until()) : restoration.before(wish);
     }
 
-    private Instant until(Instant until) throws IOException {
-        List<Backup> all = archive.someBackups();
+    private Result until(Instant until) throws IOException {
+        List<Backup> all = catalog.backups();
         Backup base = all.stream().filter(backup -> !backup.moment().isAfter(until)).reduce((_, last) -> last)
                 .orElseThrow(() -> new UserError("nothing is kept of " + until + ": the oldest moment in " + archive
                         + " is " + all.getFirst().moment()));
-        Instant end = archive.logEnd(base);
+        Instant end = catalog.log().end(base);
         if (until.isAfter(end) && !until.equals(Instant.MAX)) {
             int index = all.indexOf(base);
             throw new UserError("nothing is kept of " + until + ": say --at " + end
                     + (index + 1 < all.size() ? " or " + all.get(index + 1).moment() : ""));
         }
-        fetch(base);
-        return end.equals(base.moment()) ? end : goOn(base, until, "");
+        LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
+        if (stranded != null) {
+            problems.add("a segment of the log is missing between " + end + " and " + stranded.name());
+        }
+        return at(base, until, catalog.log().after(base));
     }
 
-    private Instant before(Wish wish) throws IOException {
-        List<Backup> all = archive.someBackups();
-        for (Backup base : all.reversed()) {
-            if (base.moment().isBefore(wish.until()) && archive.logEnd(base).isAfter(base.moment())) {
-                fetch(base, Backup.CHANGES, base.changes());
-                Instant found = goOn(base, wish.until(), wish.before());
-                if (!found.equals(Instant.MIN)) {
-                    fetchData(base);
-                    return found;
-                }
+    private Result at(Backup base, Instant until, List<LogIndex.Part> log) throws IOException {
+        Result result = cut(base, log, until, "");
+        if (result == null) {
+            throw new IOException("the backup " + base.id() + " is damaged: it has no recovery point");
+        }
+        return result;
+    }
+
+    private Result before(Wish wish) throws IOException {
+        for (Backup base : catalog.backups().reversed()) {
+            Result found = base.moment().isBefore(wish.until())
+                    ? cut(base, catalog.log().after(base), wish.until(), wish.before()) : null;
+            if (found != null) {
+                return found;
             }
         }
-        throw new UserError("there is no '" + wish.before() + "' in the log that " + archive + " keeps");
+        throw new UserError("there is no '" + wish.before() + "' in the log that " + archive
+                + " keeps: 'balsa backup log' searches it");
     }
 
-    /** Adds the log to a backup's changes, up to a place; returns its moment, {@link Instant#MIN}: there is none. */
-    private Instant goOn(Backup base, Instant until, String before) throws IOException {
-        Path changes = directory.resolve(Backup.CHANGES.substring(1));
+    /** Fetches a backup and its log up to the wanted place; returns null if the log has no such place. */
+    private @Nullable Result cut(Backup base, List<LogIndex.Part> log, Instant until, String before)
+            throws IOException {
+        Path changes = fetch(base, Backup.CHANGES, base.changes());
+        List<LogIndex.Part> fetched = append(changes, log, until);
+        CutSearch search = new CutSearch(until.equals(Instant.MAX) ? ALL : until.toEpochMilli(), before);
+        CutSearch.Cut cut;
+        try (FileChannel channel = FileChannel.open(changes, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            cut = search.run(new AofReader(changes, channel, 0), base.to() - base.from());
+            if (cut == null) {
+                return null;
+            }
+            channel.truncate(cut.offset());
+        }
+        Instant moment = Instant.ofEpochMilli(cut.millis());
+        LogPiece last = fetched.isEmpty() ? null : fetched.getLast().piece();
+        if (before.isEmpty() && last != null && last.moment().isAfter(moment) && !last.moment().isAfter(until)) {
+            problems.add(last.name() + " or an earlier segment is damaged: the log ends at " + moment);
+        }
+        Files.write(directory.resolve(Backup.MANIFEST.substring(1)), base.manifest());
+        fetch(base, Backup.DATA, base.data());
+        return new Result(moment, users(base, moment),
+                base.revision() < Backup.REVISION ? new EntryTimes(search.points()) : null, problems);
+    }
+
+    /** Appends the segments up to the first one that ends after {@code until}, and returns them. */
+    private List<LogIndex.Part> append(Path changes, List<LogIndex.Part> log, Instant until) throws IOException {
+        List<LogIndex.Part> appended = new ArrayList<>();
         try (OutputStream into = Files.newOutputStream(changes, StandardOpenOption.APPEND)) {
-            for (Archive.Part part : archive.log(base)) {
+            for (LogIndex.Part part : log) {
                 try (InputStream from = archive.store().open(part.piece().name())) {
                     from.skipNBytes(part.from() - part.piece().from());
                     copy(from, into, part.to() - part.from());
                 }
+                appended.add(part);
                 if (part.isWhole() && part.piece().moment().isAfter(until)) {
                     break;
                 }
             }
         }
-        try (FileChannel channel = FileChannel.open(changes, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            Scan scan = new Scan(new AofReader(changes, channel, 0), until.equals(Instant.MAX) ? ALL
-                    : until.toEpochMilli(), before.isEmpty() ? new String[0] : before.split(" ", -1));
-            scan.run(base.to() - base.from());
-            channel.truncate(scan.end);
-            return scan.moment < 0 ? Instant.MIN : Instant.ofEpochMilli(scan.moment);
+        return appended;
+    }
+
+    private @Nullable List<String> users(Backup base, Instant moment) throws IOException {
+        for (UserVersion version : catalog.users().reversed()) {
+            if (version.since().isAfter(base.moment()) && !version.since().isAfter(moment)) {
+                try (InputStream in = archive.store().open(version.name())) {
+                    return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).lines().toList();
+                }
+            }
         }
+        Backup.Part users = base.users();
+        return users == null ? null : Files.readAllLines(fetch(base, Backup.USERS, users), StandardCharsets.ISO_8859_1);
     }
 
     private static void copy(InputStream from, OutputStream into, long bytes) throws IOException {
@@ -118,84 +168,7 @@ public final class Restoration {
         }
     }
 
-    /** Looks for the place where changes are to be cut off. */
-    private static final class Scan {
-        private final AofReader in;
-        private final long untilMillis;
-        private final String[] before;
-        private final List<SlotsEmptied> emptied = new ArrayList<>();
-        private long end;
-        private long moment = Mark.NONE;
-
-        Scan(AofReader in, long untilMillis, String[] before) {
-            this.in = in;
-            this.untilMillis = untilMillis;
-            this.before = before;
-        }
-
-        /** @param first what is before it is no moment */
-        void run(long first) throws IOException {
-            Args command = new Args();
-            long whole = -1;
-            long last = Mark.NONE;
-            while (in.next(command)) {
-                long at = in.offset();
-                whole = command.is(0, "MULTI") ? at : whole;
-                long millis = Mark.millis(command);
-                if (millis > untilMillis) {
-                    return;
-                }
-                last = millis == Mark.NONE ? last : millis;
-                long behind = at + command.end() - command.start();
-                boolean found = before.length == 0 ? millis != Mark.NONE : begins(command);
-                if (found && behind >= first) {
-                    end = before.length == 0 ? behind : whole < 0 ? at : whole;
-                    moment = last;
-                }
-                whole = command.is(0, "EXEC") ? -1 : whole;
-            }
-        }
-
-        /** Whether a flush begins with this group; the others follow, each once. */
-        private boolean isFirst(SlotsEmptied group) {
-            boolean first = emptied.isEmpty() || emptied.getFirst().database() != group.database()
-                    || emptied.contains(group);
-            if (first) {
-                emptied.clear();
-            }
-            emptied.add(group);
-            return first;
-        }
-
-        private boolean begins(Args command) {
-            SlotsEmptied group = SlotsEmptied.of(command);
-            if (group != null && before.length == 1) {
-                return before[0].equalsIgnoreCase(group.database() == SlotsEmptied.ALL ? "FLUSHALL" : "FLUSHDB")
-                        && isFirst(group);
-            }
-            if (command.count() < before.length || !command.is(0, before[0].toUpperCase(Locale.ROOT))) {
-                return false;
-            }
-            for (int i = 1; i < before.length; i++) {
-                if (!command.text(i).equals(before[i])) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    private void fetch(Backup backup) throws IOException {
-        fetchData(backup);
-        fetch(backup, Backup.CHANGES, backup.changes());
-    }
-
-    private void fetchData(Backup backup) throws IOException {
-        Files.write(directory.resolve(Backup.MANIFEST.substring(1)), backup.manifest());
-        fetch(backup, Backup.DATA, backup.data());
-    }
-
-    private void fetch(Backup backup, String name, Backup.Part part) throws IOException {
+    private Path fetch(Backup backup, String name, Backup.Part part) throws IOException {
         try (DigestInputStream from =
                 new DigestInputStream(archive.store().open(backup.id() + name), BackupRun.sha256())) {
             long bytes = Files.copy(from, directory.resolve(name.substring(1)), StandardCopyOption.REPLACE_EXISTING);
@@ -205,5 +178,6 @@ public final class Restoration {
                         + " is not what was written. Take another one");
             }
         }
+        return directory.resolve(name.substring(1));
     }
 }

@@ -1,29 +1,30 @@
 package dev.balsa.node.backup;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
  * An object on its way into a bucket: in one request if it is small, else in parts. It is there from {@link #finish}
  * on, and never if it is closed before. Used by one thread.
  */
 final class S3Upload extends OutputStream {
-    /** 10,000 parts is the most that S3 takes; they grow on the way. */
     static final int PART_BYTES = 16 << 20;
-    private static final int GROWS_EACH = 1_000;
+    /** Some providers require parts of equal size, and S3 allows 10,000 parts: only the last thousand grow. */
+    private static final int EQUAL_PARTS = 9_000;
+    private static final int DOUBLES_EVERY = 200;
     private static final int FIRST_BYTES = 64 << 10;
-    private static final Pattern OBJECT = Pattern.compile("<Key>([^<]*)</Key>");
+    private static final int COMPLETE_ATTEMPTS = 3;
 
     private final S3Bucket bucket;
     private final String key;
-    private final List<String> parts = new ArrayList<>();
+    private final List<CompletedPart> parts = new ArrayList<>();
     private int partBytes;
     private byte[] buffer = new byte[FIRST_BYTES];
     private int filled;
@@ -58,20 +59,23 @@ final class S3Upload extends OutputStream {
         }
     }
 
-    private S3Bucket.Ask ask(String verb, byte[] body, String... query) {
-        return new S3Bucket.Ask(verb, key, S3Store.query(query), body, 0);
+    private RequestBody body() {
+        return RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, filled), filled,
+                "application/octet-stream");
     }
 
     private void sendPart() throws IOException {
         if (upload.isEmpty()) {
-            upload = S3Bucket.first("UploadId", bucket.text(ask("POST", S3Store.NOTHING, "uploads", "")));
+            upload = bucket.call(key, s3 -> s3.createMultipartUpload(start -> start.bucket(bucket.name()).key(key)))
+                    .uploadId();
         }
-        byte[] body = Arrays.copyOf(buffer, filled);
-        String number = Integer.toString(parts.size() + 1);
-        parts.add(bucket.tag(ask("PUT", body, "partNumber", number, "uploadId", upload)));
+        int number = parts.size() + 1;
+        String tag = bucket.call(key, s3 -> s3.uploadPart(
+                part -> part.bucket(bucket.name()).key(key).uploadId(upload).partNumber(number), body())).eTag();
+        parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
         sent += filled;
         filled = 0;
-        if (parts.size() % GROWS_EACH == 0) {
+        if (number >= EQUAL_PARTS && number % DOUBLES_EVERY == 0) {
             partBytes *= 2;
         }
     }
@@ -79,49 +83,42 @@ final class S3Upload extends OutputStream {
     /** The object is there when this returns. */
     void finish() throws IOException {
         if (upload.isEmpty()) {
-            bucket.text(ask("PUT", Arrays.copyOf(buffer, filled)));
+            var _ = bucket.call(key, s3 -> s3.putObject(object -> object.bucket(bucket.name()).key(key), body()));
         } else {
             sendPart();
-            StringBuilder list = new StringBuilder("<CompleteMultipartUpload>");
-            for (int i = 0; i < parts.size(); i++) {
-                list.append("<Part><PartNumber>").append(i + 1).append("</PartNumber><ETag>")
-                        .append(parts.get(i).replace("&", "&amp;").replace("\"", "&quot;")).append("</ETag></Part>");
-            }
-            complete(list.append("</CompleteMultipartUpload>").toString().getBytes(StandardCharsets.UTF_8));
+            complete();
         }
         finished = true;
     }
 
-    /** Here S3 may say 200 first, and then that it failed; and an answer may be lost though all was done. */
-    private void complete(byte[] list) throws IOException {
-        String answer;
-        try {
-            answer = bucket.text(ask("POST", list, "uploadId", upload));
-        } catch (NoSuchFileException e) {
+    /** S3 sends status 200 before it knows the outcome, so only a result with an ETag, or the object, is a success. */
+    private void complete() throws IOException {
+        IOException failure = new IOException("the response has no result");
+        for (int attempt = 0; attempt < COMPLETE_ATTEMPTS; attempt++) {
+            try {
+                if (bucket.call(key, s3 -> s3.completeMultipartUpload(end -> end.bucket(bucket.name()).key(key)
+                        .uploadId(upload).multipartUpload(all -> all.parts(parts)))).eTag() != null) {
+                    return;
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
             if (isThere()) {
                 return;
             }
-            throw new IOException("the upload of " + key + " was ended by somebody else", e);
         }
-        if (answer.contains("<Error>")) {
-            answer = bucket.text(ask("POST", list, "uploadId", upload));
-        }
-        if (answer.contains("<Error>")) {
-            throw new IOException(key + " could not be put together: " + S3Bucket.first("Code", answer));
-        }
+        throw new IOException("the multipart upload of " + key + " did not complete: " + failure.getMessage(), failure);
     }
 
     private boolean isThere() throws IOException {
-        String page = bucket.text(new S3Bucket.Ask("GET", "", S3Store.query("list-type", "2", "prefix", key),
-                S3Store.NOTHING, 0));
-        Matcher object = OBJECT.matcher(page);
-        return object.find() && S3Bucket.plain(object.group(1)).equals(key)
-                && S3Bucket.first("Size", page).equals(Long.toString(sent));
+        return bucket.call(key, s3 -> s3.listObjectsV2(list -> list.bucket(bucket.name()).prefix(key))).contents()
+                .stream().anyMatch(object -> object.key().equals(key) && object.size() == sent);
     }
 
     static void abort(S3Bucket bucket, String key, String upload) throws IOException {
         try {
-            bucket.text(new S3Bucket.Ask("DELETE", key, S3Store.query("uploadId", upload), S3Store.NOTHING, 0));
+            var _ = bucket.call(key,
+                    s3 -> s3.abortMultipartUpload(end -> end.bucket(bucket.name()).key(key).uploadId(upload)));
         } catch (NoSuchFileException e) {
             // It is gone already.
         }

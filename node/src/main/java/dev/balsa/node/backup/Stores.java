@@ -3,18 +3,30 @@ package dev.balsa.node.backup;
 import dev.balsa.node.cli.error.UserError;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Finds a store by what people call it. Functions. */
 public final class Stores {
     private Stores() {}
+
+    /** Returns why a destination is not valid, or null. */
+    public static @Nullable String problem(String place) {
+        return place.matches("(?is)(?!s3:)[a-z][a-z0-9+.-]*://.*") ? "'" + place.replaceFirst("://.*", "://")
+                + "' is not supported: use a directory or s3://bucket/name, with AWS_ENDPOINT_URL for other providers"
+                : null;
+    }
 
     /**
      * @param place a folder, or {@code s3://bucket/name}
      * @param keyFile what its files are sealed with; empty: they are not
      */
     public static Store at(String place, String keyFile) {
+        String problem = problem(place);
+        if (problem != null) {
+            throw new UserError(problem);
+        }
         try {
-            Store store = place.startsWith("s3:") ? S3Store.of(place, System.getenv())
+            Store store = place.regionMatches(true, 0, "s3:", 0, 3) ? S3Store.of(place, System.getenv())
                     : new FolderStore(Path.of(place));
             return keyFile.isEmpty() ? store : SealedStore.of(store, Path.of(keyFile));
         } catch (InvalidPathException e) {

@@ -7,6 +7,7 @@ import dev.balsa.node.cli.data.ImportCommand;
 import dev.balsa.node.cli.data.MigrateCommand;
 import dev.balsa.node.cli.data.RestoreCommand;
 import dev.balsa.node.cli.error.Failure;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.transport.HostNames;
 import java.util.Locale;
 import picocli.CommandLine;
@@ -59,6 +60,7 @@ public final class Balsa implements Runnable {
         // Numbers in texts that others write for us look the same on every machine.
         Locale.setDefault(Locale.ROOT);
         HostNames.forgetSoon();
+        BackgroundFailures.watchThreads();
         // Not waited for: it takes a tenth of a second.
         Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
         String unreadable = Failure.unreadable(arguments);

@@ -6,6 +6,7 @@ import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.Bind;
+import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class Ground {
     /** Makes it if it is not there. */
     static void directory(Path directory) {
         try {
-            Files.createDirectories(directory);
+            DiskSync.createDirectories(directory);
         } catch (IOException e) {
             throw new UserError("the directory " + directory + " cannot be made: " + Failure.reason(e));
         }

@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 public final class LogSetup extends ContextAwareBase implements Configurator {
     /** Time in UTC, level, thread, class, message. */
     private static final String LINE =
-            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %-24.-24([%thread]) %-28logger{28} %msg%n";
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %-24.-24([%thread]) %-28logger{28} "
+                    // Messages quote users and peers, who must not be able to forge a line or control a terminal.
+                    + "%replace(%msg){'[\\p{Cc}\\u2028\\u2029]', '?'}%n"
+                    + "%replace(%replace(%ex){'[\\p{Cc}&&[^\\t\\n]]', '?'}){'(?m)^(?=.)', '\t'}%nopex";
 
     private static final Map<String, Level> LEVELS = Map.of(
             "com.alipay", Level.WARN,

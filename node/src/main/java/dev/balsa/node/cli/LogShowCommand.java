@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.parts.CommandText;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.proto.log.EntryFormatException;
 import dev.balsa.proto.log.EntryReader;

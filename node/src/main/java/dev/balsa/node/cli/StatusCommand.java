@@ -6,6 +6,7 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Balance;
 import dev.balsa.node.cli.remote.ClusterReport;
 import dev.balsa.node.cli.remote.Levels;
+import dev.balsa.node.cli.remote.NodeReport;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.StatusTable;
 import dev.balsa.node.cluster.NodeLevel;
@@ -70,6 +71,15 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         report.answers().stream().filter(answer -> answer.report() != null)
                 .flatMap(answer -> answer.report().text("moving").lines())
                 .forEach(line -> notes.add("moving: " + line));
+        for (int i = 0; i < report.answers().size(); i++) {
+            NodeReport node = report.answers().get(i).report();
+            if (node != null && !node.text("backup-trouble").isEmpty()) {
+                notes.add("backup: node " + (i + 1) + ": " + node.text("backup-trouble"));
+            }
+            if (node != null && !node.text("background-failure").isEmpty()) {
+                notes.add("failure: node " + (i + 1) + ": " + node.text("background-failure"));
+            }
+        }
         if (report.map().nodes().size() > 1 || report.map().groups().size() > 1) {
             notes.add("balance: " + Balance.next(report));
         }

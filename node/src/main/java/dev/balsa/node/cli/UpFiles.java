@@ -128,7 +128,7 @@ final class UpFiles implements AutoCloseable {
                     "snapshot-bytes-per-second-max " + SNAPSHOT_BYTES_PER_SECOND / options.nodes()));
             lines.addAll(options.tls() ? tlsLines(i) : List.of());
             lines.addAll(members);
-            Files.createDirectories(options.nodeDirectory(i));
+            DiskSync.createDirectories(options.nodeDirectory(i));
             writePrivately(config(i), lines);
         }
     }
@@ -153,7 +153,7 @@ final class UpFiles implements AutoCloseable {
      * certificates of his own puts them there before.
      */
     private void makeCertificates() throws IOException {
-        Path directory = Files.createDirectories(options.directory().resolve(TLS));
+        Path directory = DiskSync.createDirectories(options.directory().resolve(TLS));
         if (Stream.of("ca.crt", "node.crt", "node.key").allMatch(name -> Files.exists(directory.resolve(name)))) {
             return;
         }
@@ -275,7 +275,7 @@ final class UpFiles implements AutoCloseable {
                     : line.replace("# Node " + found + " of", "# Node " + number + " of"));
             own.add("node-id " + ids.get(i - found - 1));
             own.addAll(members);
-            Files.createDirectories(options.nodeDirectory(i));
+            DiskSync.createDirectories(options.nodeDirectory(i));
             writePrivately(config(i), own);
         }
     }

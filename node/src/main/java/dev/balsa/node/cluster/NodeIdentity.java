@@ -2,6 +2,7 @@ package dev.balsa.node.cluster;
 
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public final class NodeIdentity {
             return kept;
         }
         String id = configured.isEmpty() ? random() : configured;
-        Files.createDirectories(directory);
+        DiskSync.createDirectories(directory);
         WholeFile.write(file, List.of(id));
         return id;
     }

@@ -167,7 +167,7 @@ public final class Directives {
             live("backup-every", new Time(false), "6h", "How often everything is copied."),
             live("backup-for", new Time(true), "", "How long a moment can be restored; empty: for ever."),
             live("backup-log", new Flag(), "yes", "Whether each change is kept, too, and any second can be restored."),
-            live("backup-standby", new Flag(), "no",
+            live("backup-standby", new Flag(), "yes",
                     "Whether all nodes remember the last minute, so that another one goes on with backup-log without a "
                     + "new copy. Costs a tenth of the writes."),
             live("backup-key-file", new Text(), "", "File with the key that seals them; empty: they are not sealed."));

@@ -113,8 +113,7 @@ public final class NodeConfig {
             ClusterMap.Node self = NamedMembers.self(named, value("node-name"));
             all.put("node-id", self.id());
             if (raftBind().isEmpty() && !Bind.isLoopback(self.host())) {
-                // The host's name may not lead here yet.
-                all.put("raft-bind", "0.0.0.0");
+                all.put("raft-bind", Bind.oneOf(given().contains("bind") ? bind() : List.of(), self.host()));
             }
             if (port() != 0) {
                 all.put("port", Integer.toString(self.port()));

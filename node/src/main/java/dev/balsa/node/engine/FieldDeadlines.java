@@ -2,6 +2,9 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.PackedFields;
+import dev.balsa.node.engine.value.StringView;
+import java.util.ArrayList;
+import java.util.List;
 
 /*
  * The problem: fields of a hash die one by one, and with the last one the key; lookups of keys must cost nothing more
@@ -93,6 +96,16 @@ final class FieldDeadlines {
             p = packs.next(p, 3);
         }
         return (int) (p - first);
+    }
+
+    /** Returns the names of the fields in the first {@code bytes} bytes of a packed hash. */
+    List<byte[]> firstNames(long at, int bytes) {
+        List<byte[]> names = new ArrayList<>();
+        StringView name = new StringView(blobs.memory());
+        for (long p = pack(at); p < pack(at) + bytes; p = packs.next(p, 3)) {
+            names.add(name.entry(p).copy());
+        }
+        return names;
     }
 
     /** Moves what follows the first {@code bytes} bytes of triples of a packed hash to their place. */

@@ -7,6 +7,8 @@ import dev.balsa.node.engine.value.PackedFields;
 import dev.balsa.node.engine.value.StringView;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
@@ -118,6 +120,30 @@ public final class Hashes {
         for (long p = pack(ref); p < end; p = packs.next(p, step)) {
             if (step == 2 || !isDead(p)) {
                 visitor.visit(field.entry(p), value.entry(packs.next(p)));
+            }
+        }
+    }
+
+    /** Returns the names of the fields that have a TTL. O(fields). */
+    public List<byte[]> namesWithDeadline(int ref) {
+        List<byte[]> names = new ArrayList<>();
+        if (db.hasFieldDeadlines(ref)) {
+            forEach(ref, (name, _) -> names.add(name.copy()));
+            names.removeIf(name -> !find(ref, name, 0, name.length) || deadline == 0);
+        }
+        return names;
+    }
+
+    /** Removes those of the named fields that expire by {@code millis}. For replay, during which nothing expires. */
+    public void removeExpired(byte[] hash, List<byte[]> names, long millis) {
+        int found = db.find(hash, 0, hash.length);
+        if (found == Keyspace.MISSING || !db.hasFieldDeadlines(found)) {
+            return;
+        }
+        open(hash, 0, hash.length, found);
+        for (byte[] name : names) {
+            if (exists() && find(ref, name, 0, name.length) && deadline != 0 && deadline <= millis) {
+                remove(name, 0, name.length);
             }
         }
     }

@@ -205,18 +205,23 @@ abstract sealed class KeyPlaces extends References permits Database {
         housekeeping = true;
         int live = ref;
         int work = 1;
+        List<byte[]> names = new ArrayList<>();
         if (isLarge(ref)) {
-            work += ((LargeHash) largeUnmarked(ref)).removeDue(keyspace.logMillis(), limit);
+            work += ((LargeHash) largeUnmarked(ref)).removeDue(keyspace.logMillis(), limit, names::add);
         } else {
             int dead = keyspace.fields().deadBytes(at(ref), keyspace.logMillis());
             if (dead > 0) {
+                names.addAll(keyspace.fields().firstNames(at(ref), dead));
                 live = resizeLocated(ref, valueLength(ref));
                 keyspace.fields().removeFirst(at(live), dead);
                 live = resizeLocated(live, valueLength(live) - dead);
             }
         }
-        redateFields(live);
+        live = redateFields(live);
         housekeeping = false;
+        if (!names.isEmpty() && !keyspace.slots().hides(slot)) {
+            keyspace.listener().fieldsExpired(index, blobs.key(at(live)), names);
+        }
         return work;
     }
 

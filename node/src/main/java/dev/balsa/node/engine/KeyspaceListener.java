@@ -1,5 +1,7 @@
 package dev.balsa.node.engine;
 
+import java.util.List;
+
 /** Hears what no client's command did. */
 public interface KeyspaceListener {
     /** Nobody wants to know. */
@@ -7,6 +9,9 @@ public interface KeyspaceListener {
 
     /** The key died of its deadline and was removed. */
     void expired(int database, byte[] key);
+
+    /** Fields of a hash expired and were removed. The hash has other fields. */
+    default void fieldsExpired(int database, byte[] key, List<byte[]> fields) {}
 
     /** The key was removed because memory was full. */
     default void evicted(int database, byte[] key) {}

@@ -18,7 +18,8 @@ import java.util.List;
  * that ask how long something has been idle, and those that Redis 7.0 does not know. Of these is written what they
  * left:
  *
- *     DELEX k IFEQ v                  RESTORE k 0 <payload> REPLACE ABSTTL, or DEL k
+ *     DELEX k IFEQ v                  DEL k, or nothing
+ *     SET k v IFEQ old KEEPTTL        SET k v PXAT <its expiry time>, or nothing
  *     SPOP s 2                        SREM s a b, or DEL s                     (what it replied)
  *     XADD s MAXLEN 5 * f v           XADD s MAXLEN 5 1700000000000-0 f v      (the id that it replied)
  *
@@ -44,9 +45,16 @@ final class Effect {
 
     /** Writes what is now under each of the command's keys. */
     static void write(EffectOutput out, int index, String word, Args args, Database database) throws IOException {
-        for (byte[] key : keys(word, args)) {
-            writeLeft(out, index, key, database);
+        List<byte[]> keys = keys(word, args);
+        if (keys.size() == 1) {
+            writeLeft(out, index, keys.getFirst(), database);
+            return;
         }
+        out.atomically(() -> {
+            for (byte[] key : keys) {
+                writeLeft(out, index, key, database);
+            }
+        });
     }
 
     /** Writes what is now under a key. */
@@ -56,6 +64,10 @@ final class Effect {
             RespWriter text = out.command(index, 2);
             text.bulk("DEL");
             text.bulk(key);
+        } else if (database.type(ref) == ValueType.STRING) {
+            out.payload(database.memoryBytes(ref));
+            long deadline = database.deadlineMillis(ref);
+            TimedCommand.writeString(out, index, key, deadline == 0 ? TimedCommand.NONE : deadline, database, ref);
         } else {
             out.payload(database.memoryBytes(ref));
             RespWriter text = out.command(index, 6);

@@ -14,7 +14,7 @@ public abstract class EffectOutput {
     private int database = NONE;
     private int highestDatabase;
     private long commands;
-    private boolean whole;
+    private int depth;
     private boolean opened;
 
     /** The writer that takes the next command. */
@@ -40,14 +40,29 @@ public abstract class EffectOutput {
 
     /** What follows is of one transaction or script. */
     final void beginWhole() {
-        whole = true;
-        opened = false;
+        if (depth++ == 0) {
+            opened = false;
+        }
     }
 
     final void endWhole() throws IOException {
-        whole = false;
-        if (opened) {
+        if (--depth == 0 && opened) {
             word("EXEC");
+        }
+    }
+
+    /** Writes several commands. */
+    interface Commands {
+        void write() throws IOException;
+    }
+
+    /** Puts the commands that stand for one client command between MULTI and EXEC. */
+    final void atomically(Commands several) throws IOException {
+        beginWhole();
+        try {
+            several.write();
+        } finally {
+            endWhole();
         }
     }
 
@@ -63,7 +78,7 @@ public abstract class EffectOutput {
 
     /** The writer for one command as it is, its array header included. */
     final RespWriter selected(int ofDatabase) throws IOException {
-        if (whole && !opened) {
+        if (depth > 0 && !opened) {
             opened = true;
             word("MULTI");
         }

@@ -10,10 +10,12 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.shared.Guests;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,16 @@ public final class Effects implements Witness {
     public void removed(int database, byte[] key) {
         try {
             delete(database, key);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes the expiration of hash fields, which followers do not remove by themselves. */
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        try {
+            // Sorted, because the order in which they are found differs between replicas.
+            FieldEffect.writeDeleted(out, database, key, fields.stream().sorted(Arrays::compare).toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -177,7 +189,8 @@ public final class Effects implements Witness {
             } else if (reply.isLost()) {
                 writeWithoutReply(command, call);
             } else {
-                write(command, call, Arrays.copyOfRange(reply.array(), from, reply.length()), existed);
+                write(command, call, Arrays.copyOfRange(reply.array(), from, reply.length()), existed,
+                        call.keyspace().changeCount() != changes);
             }
         } catch (UncheckedIOException e) {
             throw e;
@@ -197,7 +210,8 @@ public final class Effects implements Witness {
         });
     }
 
-    private void write(Command command, Call call, byte[] reply, boolean existed) throws IOException {
+    private void write(Command command, Call call, byte[] reply, boolean existed, boolean changed)
+            throws IOException {
         Args args = call.args();
         int database = call.databaseIndex();
         String word = command.word();
@@ -207,6 +221,10 @@ public final class Effects implements Witness {
             Effect.writeServed(out, database, word, args, reply);
         } else if (command.export() == Export.WITH_ID) {
             Effect.writeAdded(out, database, args, reply);
+        } else if (command.export() == Export.FIELDS) {
+            FieldEffect.write(out, database, word, args, RespReply.parse(reply), call.db());
+        } else if (word.equals("XACKDEL") || word.equals("XDELEX")) {
+            StreamDeletionEffect.write(out, database, word, args, RespReply.parse(reply), call.db());
         } else if (word.equals("SPOP")) {
             Effect.writePopped(out, database, args, reply, call.db());
         } else if (word.equals("XAUTOCLAIM")) {
@@ -214,7 +232,9 @@ public final class Effects implements Witness {
         } else if (word.equals("XCLAIM")) {
             ClaimEffect.write(out, database, args, reply, now);
         } else if (Effect.concerns(command, args, call.db())) {
-            Effect.write(out, database, word, args, call.db());
+            if (changed) {
+                Effect.write(out, database, word, args, call.db());
+            }
         } else {
             long deadline = timed ? TimedCommand.deadline(word, args, now) : TimedCommand.NONE;
             if (deadline != TimedCommand.NONE && deadline <= now) {

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -331,6 +332,11 @@ public final class LogExport {
         public void expired(int database, byte[] key) {
             effects.removed(database, key);
             expired++;
+        }
+
+        @Override
+        public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+            effects.fieldsExpired(database, key, fields);
         }
 
         @Override

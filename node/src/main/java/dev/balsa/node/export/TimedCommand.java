@@ -109,9 +109,15 @@ final class TimedCommand {
         if (ref == Keyspace.MISSING) {
             throw new IllegalStateException("RESTORE replied OK and left no key");
         }
+        writeString(out, database, args.copy(1), deadline, from, ref);
+    }
+
+    /** Writes the SET that recreates a string. */
+    static void writeString(EffectOutput out, int database, byte[] key, long deadline, Database from, int ref)
+            throws IOException {
         RespWriter text = out.command(database, deadline == NONE ? 3 : 5);
         text.bulk("SET");
-        text.bulk(args, 1);
+        text.bulk(key);
         if (from.isInteger(ref)) {
             text.bulk(from.integer(ref));
         } else {

@@ -200,6 +200,11 @@ final class GroupFeed extends EffectOutput implements Onlooker {
     }
 
     @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        effects.fieldsExpired(database, key, fields);
+    }
+
+    @Override
     public void entryEnds(Keyspace keyspace) {
         told();
         effects.deaths(keyspace);

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -42,6 +43,8 @@ final class EffectStream {
 
     private final List<StreamReader> followers = new CopyOnWriteArrayList<>();
     private final IdentityHashMap<Object, HeldEffects> held = new IdentityHashMap<>();
+    /** By group, the highest migration attempt whose fence is in the stream. */
+    private final Map<Integer, Long> fences = new HashMap<>();
     private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
     /** Pieces are used again: the collector would copy each new one. */
@@ -102,26 +105,55 @@ final class EffectStream {
      * @param before index of the entry before it
      */
     void append(Object writer, RespWriter effects, long before) {
+        append(writer, effects, before, null);
+    }
+
+    /** @param handover the entry's part in a slot migration, if it has one */
+    void append(Object writer, RespWriter effects, long before, @Nullable Handover handover) {
+        boolean overflows = false;
         synchronized (this) {
             places.told(writer, before);
-            HeldEffects waiting = held.get(writer);
-            if (waiting != null) {
-                waiting.add(effects, before);
-                return;
+            HeldEffects waiting = handover == null ? held.get(writer) : queue(writer);
+            if (waiting == null) {
+                long from = end;
+                add(effects.array(), effects.length());
+                places.add(writer, from, end, Long.MAX_VALUE);
+            } else {
+                waiting.add(effects, before, handover);
+                drain();
+                overflows = waiting.awaitsHandover() && waiting.bytes() > HEAP_BYTES_MAX;
             }
-            long from = end;
-            add(effects.array(), effects.length());
-            places.add(writer, from, end, Long.MAX_VALUE);
         }
-        if (effects.length() > 0) {
+        if (overflows) {
+            restart("the source of a slot migration lags too far behind on this node");
+        } else if (effects.length() > 0 || handover != null) {
             followers.forEach(StreamReader::wake);
         }
     }
 
-    private void add(Object writer, HeldEffects.Entry entry) {
-        long from = end;
-        add(entry.effects(), entry.effects().length);
-        places.add(writer, from, end, entry.index());
+    private HeldEffects queue(Object writer) {
+        return held.computeIfAbsent(writer, _ -> new HeldEffects());
+    }
+
+    /** Moves every entry that need not wait into the stream. */
+    private void drain() {
+        for (boolean fenced = true; fenced; ) {
+            fenced = false;
+            for (Map.Entry<Object, HeldEffects> queue : held.entrySet()) {
+                HeldEffects waiting = queue.getValue();
+                for (HeldEffects.Entry entry = waiting.poll(fences); entry != null; entry = waiting.poll(fences)) {
+                    long from = end;
+                    add(entry.effects(), entry.effects().length);
+                    places.add(queue.getKey(), from, end, entry.index());
+                    Handover handover = entry.handover();
+                    if (handover != null) {
+                        fences.merge(handover.group(), handover.fenced(), Math::max);
+                        fenced = true;
+                    }
+                }
+            }
+        }
+        held.values().removeIf(HeldEffects::isIdle);
     }
 
     private void add(byte[] bytes, int length) {
@@ -187,7 +219,7 @@ final class EffectStream {
 
     /** What the writer appends from now on waits for {@link #release}. */
     synchronized void hold(Object writer) {
-        held.put(writer, new HeldEffects());
+        queue(writer).pause();
     }
 
     /** The entry that the writer has told of last has this index. */
@@ -201,8 +233,8 @@ final class EffectStream {
 
     /** Nobody is held any longer. */
     synchronized void release() {
-        held.forEach((writer, waiting) -> waiting.take(Long.MAX_VALUE, entry -> add(writer, entry)));
-        held.clear();
+        held.values().forEach(waiting -> waiting.resume(Long.MAX_VALUE));
+        drain();
         followers.forEach(StreamReader::wake);
     }
 
@@ -211,11 +243,15 @@ final class EffectStream {
      *
      * @param last indexes up to which the writers' entries are before it; none: all that is held
      * @param what it says, behind {@link #MOMENT}
-     * @return the place behind
+     * @return the place behind, or -1 if an entry before it still waits for a slot migration
      */
     synchronized long mark(Map<Object, Long> last, String what) {
-        held.forEach((writer, waiting) -> waiting.take(
-                last.getOrDefault(writer, Long.MAX_VALUE), entry -> add(writer, entry)));
+        held.forEach((writer, waiting) -> waiting.resume(last.getOrDefault(writer, Long.MAX_VALUE)));
+        drain();
+        if (awaitsHandover()) {
+            release();
+            return -1;
+        }
         RespWriter text = new RespWriter(64);
         text.array(2);
         text.bulk("PING");
@@ -224,6 +260,15 @@ final class EffectStream {
         marked = end;
         release();
         return marked;
+    }
+
+    private boolean awaitsHandover() {
+        return held.values().stream().anyMatch(HeldEffects::awaitsHandover);
+    }
+
+    /** Whether some effects of the writer are not in the stream yet. */
+    synchronized boolean holdsEffectsOf(Object writer) {
+        return held.containsKey(writer);
     }
 
     /** Whether something was written since the last {@link #mark}. */
@@ -246,12 +291,14 @@ final class EffectStream {
      */
     synchronized long release(Collection<StreamReader> waiting, int since) {
         long place = end;
-        if (since == generation) {
+        // Effects that wait for a handover are in the views already, and would be applied twice.
+        boolean exact = since == generation && !awaitsHandover();
+        if (exact) {
             waiting.forEach(follower -> follower.startsAt(place));
             followers.addAll(waiting);
         }
         release();
-        return since == generation ? place : -1;
+        return exact ? place : -1;
     }
 
     // -- reading --------------------------------------------------------------------------------------------------
@@ -293,15 +340,15 @@ final class EffectStream {
         followers.remove(follower);
     }
 
-    /** One group was emptied, which a Redis cannot be told: it begins with a new copy. */
-    void emptied() {
+    /** The stream has, or is about to get, a marker that a Redis ignores: each Redis needs a new copy. */
+    void cutRedisFollowers(String why) {
         List<StreamReader> lost;
         synchronized (this) {
-            redisFrom = end;
+            redisFrom = held.isEmpty() ? end : end + 1;
             lost = followers.stream().filter(follower -> !follower.takesChanges()).toList();
             followers.removeAll(lost);
         }
-        lost.forEach(follower -> follower.cut("one group of several was emptied"));
+        lost.forEach(follower -> follower.cut(why));
     }
 
     /** What was written is not what has become of the data: all begin with a new copy. */
@@ -312,6 +359,9 @@ final class EffectStream {
             id = newId();
             pieces.clear();
             places.clear();
+            // No follower reads these effects any more, but later handovers may wait for their fences.
+            held.values().forEach(waiting -> waiting.discard(fences));
+            held.values().removeIf(HeldEffects::isIdle);
             first = end;
             all = List.copyOf(followers);
             followers.clear();

@@ -3,18 +3,27 @@ package dev.balsa.node.mirror;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replication.GroupOnlookers;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.Onlooker;
+import dev.balsa.node.takeover.SlotsArrived;
 import dev.balsa.node.takeover.SlotsEmptied;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,45 +36,99 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     private final HostedGroup group;
     private final GroupOnlookers onlookers;
     private final EffectStream stream;
-    private final boolean alone;
+    private final BooleanSupplier onlyGroup;
     private final boolean first;
     private final RespWriter text = new RespWriter(16 << 10);
     private final Effects effects = new Effects(this);
     private boolean untold;
-    private boolean emptied;
+    /** Why the current entry ends the replication to Redis servers; null if it does not. */
+    private @Nullable String redisCut;
+    private @Nullable Handover handover;
     private int slotsVersion;
+    /** The slots that the group served, and the attempts that it had completed, at {@link #slotsVersion}. */
+    private BitSet served = new BitSet();
+    private Map<Integer, Long> owned = Map.of();
+    private volatile boolean hasSlots;
+    private volatile SharedMap newestMap = SharedMap.NONE;
 
     /**
-     * @param alone whether there is no other group
+     * @param onlyGroup whether there is no other group on this node
      * @param first whether this one tells of what all groups have, functions
      */
-    GroupEffects(HostedGroup group, EffectStream stream, boolean alone, boolean first) {
+    GroupEffects(HostedGroup group, EffectStream stream, BooleanSupplier onlyGroup, boolean first) {
         this.group = group;
         this.onlookers = group.slots().onlookers();
         this.stream = stream;
-        this.alone = alone;
+        this.onlyGroup = onlyGroup;
         this.first = first;
     }
 
     /** A view of the group; what it writes from there on is held. Fails if it cannot be now. Any thread. */
     CompletableFuture<HostedGroup.View> view() {
         return group.view(() -> {
-            send();
-            forgetDatabase();
+            attach();
             stream.hold(this);
-            slotsVersion = group.slots().keyspace().slots().version();
-            stream.begin(this, group.slots().runner().appliedIndex());
-            onlookers.add(this);
         });
+    }
+
+    /** Follows a group that was added. It needs no copy if it has never had slots. Any thread. */
+    void joinStream() {
+        group.slots().loop().execute(() -> {
+            attach();
+            SlotStates states = group.slots().keyspace().slots();
+            if (hasSlots || states.lastFenced() > 0) {
+                stream.restart("a group with data was added to this node");
+            }
+        });
+    }
+
+    private void attach() {
+        noteFence();
+        stream.begin(this, group.slots().runner().appliedIndex());
+        onlookers.add(this);
+    }
+
+    /** Starts from the group's current state, whose migrations are over as far as the stream is concerned. */
+    private void noteFence() {
+        SlotStates states = group.slots().keyspace().slots();
+        noteSlots(states);
+        send(new Handover(id(), states.lastFenced(), Map.of()));
+        forgetDatabase();
+    }
+
+    private void noteSlots(SlotStates states) {
+        slotsVersion = states.version();
+        served = new BitSet();
+        slots().forEach(range -> served.set(range.first(), range.last() + 1));
+        owned = states.owned();
+        hasSlots = !served.isEmpty();
+    }
+
+    /** Whether the group has given all its slots away, and the stream has all its effects. Any thread. */
+    boolean isFinished() {
+        return !hasSlots && !stream.holdsEffectsOf(this);
+    }
+
+    /** Whether a command without keys affects the whole data set. */
+    private boolean isAlone() {
+        return onlyGroup.getAsBoolean() && group.slots().keyspace().slots().holdsAll();
     }
 
     /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
     CompletableFuture<Long> catchUp() {
-        return group.newestMap().thenApplyAsync(_ -> {
+        return group.newestMap().thenApplyAsync(map -> {
+            newestMap = map;
             long last = group.slots().runner().appliedIndex();
             stream.told(this, last);
             return last;
         }, group.slots().loop());
+    }
+
+    /** Returns the groups in this group's copy of the cluster map at the last {@link #catchUp}. */
+    Stream<Integer> knownGroups() {
+        byte[] map = newestMap.bytes();
+        return map.length == 0 ? Stream.empty()
+                : ClusterMapCodec.decode(map).groups().stream().map(ClusterMap.Group::id);
     }
 
     int id() {
@@ -86,7 +149,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     @Override
     protected boolean takes(Command command) {
         String name = command.spec().name();
-        if (alone) {
+        if (isAlone()) {
             return true;
         }
         if (name.equals("swapdb")) {
@@ -112,20 +175,24 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     @Override
     public void run(Command command, Call call) {
+        noteHandover(call.keyspace());
         String name = command.spec().name();
-        if (alone || !name.equals("flushall") && !name.equals("flushdb")) {
+        if (!name.equals("flushall") && !name.equals("flushdb") || isAlone()) {
             effects.run(command, call);
             return;
         }
         int from = call.reply().length();
         command.body().run(call);
         if (call.reply().isLost() || call.reply().array()[from] != '-') {
-            emptied = true;
-            text.array(2);
-            text.bulk("PING");
-            text.bulk(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(),
-                    slots()));
+            redisCut = "one group of several was emptied";
+            marker(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(), slots()));
         }
+    }
+
+    private void marker(String argument) {
+        text.array(2);
+        text.bulk("PING");
+        text.bulk(argument);
     }
 
     private List<SlotRange> slots() {
@@ -135,17 +202,48 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     @Override
     public void removed(int database, byte[] key) {
-        effects.removed(database, key);
+        if (!isLeaving(key)) {
+            effects.removed(database, key);
+        }
+    }
+
+    @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        if (!isLeaving(key)) {
+            effects.fieldsExpired(database, key, fields);
+        }
+    }
+
+    /** The target may serve such a key already, and may have extended its TTL: see {@link SlotsArrived}. */
+    private boolean isLeaving(byte[] key) {
+        return group.slots().keyspace().slots().isLeaving(Slots.slot(key, 0, key.length));
     }
 
     @Override
     public void entryEnds(Keyspace keyspace) {
+        noteHandover(keyspace);
         effects.deaths(keyspace);
-        send();
-        if (keyspace.slots().version() != slotsVersion) {
-            // What another group does with these keys may come here before the end of what this one did.
-            slotsVersion = keyspace.slots().version();
-            stream.restart("slots have moved from group to group");
+        send(handover);
+    }
+
+    /** Comes before the next effect, so that no write to a slot precedes the marker of its arrival. */
+    private void noteHandover(Keyspace keyspace) {
+        SlotStates states = keyspace.slots();
+        if (states.version() == slotsVersion) {
+            return;
+        }
+        Map<Integer, Long> awaited = states.owned();
+        awaited.entrySet().removeAll(owned.entrySet());
+        if (handover != null) {
+            handover.awaited().forEach(awaited::putIfAbsent);
+        }
+        handover = new Handover(id(), states.lastFenced(), awaited);
+        BitSet arrived = states.held();
+        arrived.andNot(served);
+        noteSlots(states);
+        if (!arrived.isEmpty()) {
+            marker(new SlotsArrived(keyspace.logMillis(), ClusterMap.ranges(arrived)).text());
+            redisCut = "slots have moved to another group";
         }
     }
 
@@ -153,25 +251,26 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     public void replaced() {
         text.reset();
         stream.restart("this node has loaded a snapshot");
+        noteFence();
     }
 
-    private void send() {
+    private void send(@Nullable Handover part) {
         if (effects.takeTorn() || untold) {
             untold = false;
             text.reset();
             stream.restart("a command was run of which it cannot be told");
-        } else {
-            // Its own index is known when the next one ends.
-            stream.append(this, text, group.slots().runner().appliedIndex());
-            // Whoever goes on behind an entry must know the database.
-            if (text.length() > 0 && (!alone || stream.isStoodBy())) {
-                forgetDatabase();
-            }
-            text.reset();
-            if (emptied) {
-                emptied = false;
-                stream.emptied();
-            }
+        }
+        // Its own index is known when the next one ends.
+        stream.append(this, text, group.slots().runner().appliedIndex(), part);
+        // A reader that starts behind an entry must know the database.
+        if (text.length() > 0 && (!isAlone() || stream.isStoodBy())) {
+            forgetDatabase();
+        }
+        text.reset();
+        handover = null;
+        if (redisCut != null) {
+            stream.cutRedisFollowers(redisCut);
+            redisCut = null;
         }
     }
 }

@@ -2,28 +2,39 @@ package dev.balsa.node.mirror;
 
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What entries of one group have done and is not in the stream yet. An entry's index is heard with the next one. Owned
- * by the stream's lock.
+ * The effects of one group that are not in the stream yet, because the group is paused or an entry waits for a
+ * {@link Handover}. An entry's index becomes known with the next entry. Guarded by the stream's lock.
  */
 final class HeldEffects {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private boolean paused;
+    private long bytes;
 
-    /** @see #take */
+    /** The effects of one log entry. */
     static final class Entry {
         private final byte[] effects;
+        private final @Nullable Handover handover;
+        private boolean paused;
         private long index = UNKNOWN;
 
-        Entry(byte[] effects) {
+        private Entry(byte[] effects, @Nullable Handover handover, boolean paused) {
             this.effects = effects;
+            this.handover = handover;
+            this.paused = paused;
         }
 
         byte[] effects() {
             return effects;
+        }
+
+        @Nullable Handover handover() {
+            return handover;
         }
 
         /** {@link Long#MAX_VALUE}: it is not known yet. */
@@ -33,10 +44,11 @@ final class HeldEffects {
     }
 
     /** @param before index of the entry before this one */
-    void add(RespWriter effects, long before) {
+    void add(RespWriter effects, long before, @Nullable Handover handover) {
         told(before);
-        if (effects.length() > 0) {
-            entries.add(new Entry(effects.copy()));
+        if (effects.length() > 0 || handover != null) {
+            entries.add(new Entry(effects.copy(), handover, paused));
+            bytes += effects.length();
         }
     }
 
@@ -48,10 +60,48 @@ final class HeldEffects {
         }
     }
 
-    /** Gives away, and forgets, what entries up to an index have done. */
-    void take(long last, Consumer<Entry> into) {
-        while (!entries.isEmpty() && (last == Long.MAX_VALUE || entries.getFirst().index <= last)) {
-            into.accept(entries.removeFirst());
+    /** Holds the entries that are added from now on. */
+    void pause() {
+        paused = true;
+    }
+
+    /** Lets the entries up to an index pass; {@link Long#MAX_VALUE} ends the pause. */
+    void resume(long last) {
+        paused &= last != Long.MAX_VALUE;
+        entries.forEach(entry -> entry.paused &= entry.index > last);
+    }
+
+    /** Removes and returns the oldest entry, or returns null if it must wait. */
+    @Nullable Entry poll(Map<Integer, Long> fences) {
+        Entry oldest = entries.peekFirst();
+        if (oldest == null || oldest.paused || oldest.handover != null && !oldest.handover.isReady(fences)) {
+            return null;
         }
+        bytes -= oldest.effects.length;
+        return entries.removeFirst();
+    }
+
+    /** Drops all entries and records their fences. */
+    void discard(Map<Integer, Long> fences) {
+        for (Entry entry : entries) {
+            if (entry.handover != null) {
+                fences.merge(entry.handover.group(), entry.handover.fenced(), Math::max);
+            }
+        }
+        entries.clear();
+        bytes = 0;
+    }
+
+    /** Whether an entry that is not paused is still here. */
+    boolean awaitsHandover() {
+        return !entries.isEmpty() && !entries.getFirst().paused;
+    }
+
+    boolean isIdle() {
+        return !paused && entries.isEmpty();
+    }
+
+    long bytes() {
+        return bytes;
     }
 }

@@ -9,6 +9,7 @@ import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.front.Client;
 import dev.balsa.proxy.front.Front;
@@ -115,17 +116,38 @@ public final class Mirror {
         return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
     }
 
-    /** Groups have come or gone: whoever follows gets a new copy, of all that there are. */
-    public void groupsChanged() {
+    /** Adds a new group to the stream. */
+    public void groupAdded(HostedGroup group) {
         synchronized (moments) {
             synchronized (this) {
-                effects.forEach(GroupEffects::end);
-                if (!effects.isEmpty()) {
-                    effects.clear();
-                    stream.restart("groups have come or gone");
+                if (!effects.isEmpty() && effects.stream().noneMatch(known -> known.id() == group.spec().id())) {
+                    GroupEffects added = effectsOf(group);
+                    effects.add(added);
+                    if (writes) {
+                        added.joinStream();
+                    }
                 }
             }
         }
+    }
+
+    /** Removes a group. The stream continues if the group had given away all its slots. */
+    public void groupRemoved(HostedGroup group) {
+        synchronized (moments) {
+            synchronized (this) {
+                for (GroupEffects gone : effects.stream().filter(one -> one.id() == group.spec().id()).toList()) {
+                    effects.remove(gone);
+                    gone.end();
+                    if (!gone.isFinished()) {
+                        stream.restart("a group with data has left this node");
+                    }
+                }
+            }
+        }
+    }
+
+    private GroupEffects effectsOf(HostedGroup group) {
+        return new GroupEffects(group, stream, () -> groups.size() == 1, effects.isEmpty());
     }
 
     /** This node, for backups that it keeps itself. */
@@ -145,6 +167,11 @@ public final class Mirror {
                 LocalReader reader = new LocalReader(stream, false, Mirror.this::left);
                 take(reader, of, from + 1);
                 return reader.await();
+            }
+
+            @Override
+            public List<String> users() {
+                return UserFile.lines(front.get().users().definition());
             }
 
             @Override
@@ -237,7 +264,8 @@ public final class Mirror {
                     }
                     greeting.port = port.intValue();
                 }
-                case "ip-address" -> greeting.host = value;
+                // INFO shows it, where a line break or a comma would start another field.
+                case "ip-address" -> greeting.host = value.replaceAll("[^\\w.:%\\[\\]-]", "?");
                 case "rdb-only" -> greeting.copyOnly = !value.equals("0");
                 case "balsa-keeps" -> greeting.keeps = !value.equals("0");
                 case "capa", "version", "ack", "getack" -> {
@@ -341,7 +369,7 @@ public final class Mirror {
         }
         if (effects.isEmpty()) {
             for (HostedGroup group : groups) {
-                effects.add(new GroupEffects(group, stream, groups.size() == 1, effects.isEmpty()));
+                effects.add(effectsOf(group));
             }
         }
         writes = true;

@@ -78,19 +78,22 @@ public final class Moments {
     }
 
     /** Returns the place in the stream that is the state of a moment from now; -1: none was found. Blocks. */
-    synchronized long find() {
+    long find() {
         long since = System.nanoTime();
         String why = "their leaders changed, or others write";
         while (System.nanoTime() - since < PATIENCE_NANOS) {
-            try {
-                long place = effects.size() == 1 ? ofOne() : ofAll();
-                if (place >= 0) {
-                    return place;
+            // The lock is released between attempts, because an attempt may need a group that is being added.
+            synchronized (this) {
+                try {
+                    long place = effects.size() == 1 ? ofOne() : ofAll();
+                    if (place >= 0) {
+                        return place;
+                    }
+                } catch (CompletionException e) {
+                    why = String.valueOf(e.getCause());
+                } finally {
+                    stream.release();
                 }
-            } catch (CompletionException e) {
-                why = String.valueOf(e.getCause());
-            } finally {
-                stream.release();
             }
             LockSupport.parkNanos(AGAIN_NANOS);
         }
@@ -103,7 +106,13 @@ public final class Moments {
         stream.hold(group);
         long millis = System.currentTimeMillis();
         long last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-        return stream.mark(Map.of(group, last), what(millis, Map.of(group.id(), last)));
+        return hasAllGroups() ? stream.mark(Map.of(group, last), what(millis, Map.of(group.id(), last))) : -1;
+    }
+
+    /** A group that this node has not opened yet may serve writes already. */
+    private boolean hasAllGroups() {
+        Set<Integer> here = effects.stream().map(GroupEffects::id).collect(Collectors.toSet());
+        return effects.stream().flatMap(GroupEffects::knownGroups).allMatch(here::contains);
     }
 
     private static String what(long millis, Map<Integer, Long> last) {
@@ -134,7 +143,7 @@ public final class Moments {
             last.put(group, index);
             told.put(group.id(), index);
         }
-        return stream.mark(last, what(millis, told));
+        return hasAllGroups() ? stream.mark(last, what(millis, told)) : -1;
     }
 
     private static boolean isTorn(List<WriteHold.Stand> stands) {

@@ -7,6 +7,7 @@ import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.figure.Figure;
 import dev.balsa.raft.GroupStatus;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,7 @@ record BalsaCommands(NodeState node, Settings settings) {
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(20);
+        reply.map(22);
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
         number(reply, "level", node.level().number());
@@ -93,6 +94,8 @@ record BalsaCommands(NodeState node, Settings settings) {
         number(reply, "resident-bytes", ProcessFigures.now().residentBytes());
         number(reply, "clients", node.front().clients().count());
         text(reply, "backup-trouble", node.backups().trouble());
+        number(reply, "background-failures", BackgroundFailures.count());
+        text(reply, "background-failure", BackgroundFailures.last());
         reply.bulk("nodes");
         nodes(reply);
         reply.bulk("groups");

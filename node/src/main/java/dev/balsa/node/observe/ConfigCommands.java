@@ -3,13 +3,16 @@ package dev.balsa.node.observe;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigRewrite;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.front.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,6 +44,9 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
         }
         Map<String, String> found = settings.matching(patterns);
         found.computeIfPresent("requirepass", (_, value) -> DefaultPassword.shown(value, users.get()));
+        if (patterns.contains(Secrets.HIDE)) {
+            found.replaceAll((name, value) -> ConfigFile.isSecret(name) && !value.isEmpty() ? Secrets.SHOWN : value);
+        }
         call.reply().map(found.size());
         found.forEach((name, value) -> {
             call.reply().bulk(name);
@@ -91,6 +97,7 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
             return;
         }
         Map<String, String> values = settings.toKeep();
+        values.entrySet().removeIf(row -> isSecretOfEnvironment(row.getKey(), row.getValue()));
         call.answerFrom(reply -> {
             try {
                 ConfigRewrite.rewrite(file, settings.table(), values, NodeConfig.load(file, List.of())::value);
@@ -99,6 +106,13 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
                 reply.error("ERR Rewriting config file: " + e.getMessage());
             }
         });
+    }
+
+    /** An operator who passes a secret in a variable, or in the file that it names, wants it in no other file. */
+    private boolean isSecretOfEnvironment(String name, String value) {
+        String variable = "BALSA_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+        return ConfigFile.isSecret(name) && value.equals(started.value(name))
+                && (System.getenv(variable) != null || System.getenv(variable + "_FILE") != null);
     }
 
     private static void help(AdminCall call) {

@@ -1,6 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -31,7 +32,8 @@ final class LookBack implements AutoCloseable {
 
     /** Called when the node has its front. */
     synchronized void start(ScheduledExecutorService loop) {
-        timer = loop.scheduleAtFixedRate(this::look, 0, 1, TimeUnit.SECONDS);
+        timer = loop.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::look),
+                0, 1, TimeUnit.SECONDS);
     }
 
     private void look() {

@@ -1,5 +1,6 @@
 package dev.balsa.node.observe;
 
+import static dev.balsa.proxy.figure.Figure.counter;
 import static dev.balsa.proxy.figure.Figure.gauge;
 import static dev.balsa.proxy.figure.Figure.gauges;
 import static dev.balsa.proxy.figure.Figure.histogram;
@@ -9,6 +10,7 @@ import dev.balsa.node.cluster.ClusterFigures;
 import dev.balsa.node.cluster.ClusterIds;
 import dev.balsa.node.replication.GroupFigures;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.figure.Figure;
 import dev.balsa.proxy.figure.InfoName;
 import dev.balsa.proxy.figure.InfoText;
@@ -228,6 +230,10 @@ final class NodeTable {
                     now -> now.node().backups().logMillis() / 1000),
             gauge("balsa_backup_failing", "Whether it could write nothing when it tried last.",
                     now -> now.node().backups().trouble().isEmpty() ? 0 : 1),
+            gauge("balsa_backup_configured", "Whether backup-to is set on this node.",
+                    now -> now.setting("backup-to").isEmpty() ? 0 : 1),
+            counter("balsa_background_failures_total", "Exceptions that ended a thread or a run of a periodic task.",
+                    _ -> BackgroundFailures.count()),
             gauge("balsa_disk_reserve_bytes", "Writes are refused with less room than this.",
                     now -> now.node().config().diskReserveBytes()),
             gauges("balsa_prefix_bytes", "Memory of keys by how their names begin, where they are led.",

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class Eviction {
     /** Named ahead of one write; what is still too much goes ahead of the next. */
     private static final int KEYS_MAX = 64;
+    /** A write may run ahead of the removals that make room for it by this much. */
+    private static final long OVERSHOOT_MAX_BYTES = 64 << 20;
 
     private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(Args.of(word("BALSA"), word("EVICT"))))
             .spec();
@@ -65,6 +67,12 @@ final class Eviction {
      */
     boolean makesRoom() {
         long over = environment.overMemoryBytes();
+        // Removals that are in flight are followed by more, so they count as progress.
+        return evict(over) || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
+    }
+
+    /** Returns whether there is enough memory, or keys of this group were added to the log for removal. */
+    private boolean evict(long over) {
         if (over <= 0 || over <= leavingBytes) {
             return true;
         }
@@ -83,7 +91,7 @@ final class Eviction {
     /** Without a write to go ahead of: one has just filled memory, the limit was lowered, or much is left to evict. */
     void evictMore() {
         if (owner.mayEvict()) {
-            makesRoom();
+            evict(environment.overMemoryBytes());
         }
     }
 

@@ -19,6 +19,15 @@ public interface GroupEnvironment extends ScriptSettings {
      */
     long overMemoryBytes();
 
+    /**
+     * Asks the other groups of this node to evict, for a group that has no key to give up.
+     *
+     * @return whether they can make room, so that a write need not be refused
+     */
+    default boolean evictElsewhere() {
+        return false;
+    }
+
     /** What a write is answered that needs memory while there is too little. */
     default String outOfMemory() {
         return "OOM command not allowed when used memory > 'maxmemory'.";

@@ -53,6 +53,12 @@ public final class GroupOnlookers {
         }
 
         @Override
+        public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+            first.fieldsExpired(database, key, fields);
+            second.fieldsExpired(database, key, fields);
+        }
+
+        @Override
         public void entryEnds(Keyspace keyspace) {
             first.entryEnds(keyspace);
             second.entryEnds(keyspace);

@@ -48,6 +48,19 @@ public final class Removals implements KeyspaceListener {
     }
 
     @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        if (answers && events.wanted()) {
+            events.event('h', "hexpired", database, key);
+        }
+        if (answers && events.changesWanted()) {
+            events.changed(List.of(key), 0);
+        }
+        if (onlooker != null) {
+            onlooker.fieldsExpired(database, key, fields);
+        }
+    }
+
+    @Override
     public void evicted(int database, byte[] key) {
         evictedKeys++;
         if (answers && events.wanted()) {

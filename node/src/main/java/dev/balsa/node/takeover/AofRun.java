@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /*
  * Redis writes what a command did and not what it was: times are moments, what was picked by chance is named, keys that
@@ -26,6 +28,7 @@ final class AofRun {
 
     private final Keyspace keyspace;
     private final Consumer<String> odd;
+    private final @Nullable EntryTimes times;
     private final Args args = new Args();
     private final Args part = new Args();
     private final RespWriter reply = new RespWriter(4096);
@@ -36,7 +39,8 @@ final class AofRun {
     private long commands;
 
     /** @param odd hears of commands that did not do what they did in Redis */
-    AofRun(Keyspace keyspace, Consumer<String> odd) {
+    AofRun(Keyspace keyspace, Consumer<String> odd, @Nullable EntryTimes times) {
+        this.times = times;
         this.keyspace = keyspace;
         this.odd = odd;
         call = new Call(keyspace, args, reply, scripting);
@@ -105,6 +109,11 @@ final class AofRun {
             emptied.run(keyspace);
             return;
         }
+        SlotsArrived arrived = SlotsArrived.of(words);
+        if (arrived != null) {
+            arrived.run(keyspace);
+            return;
+        }
         Command command = Commands.TABLE.find(words);
         if (command == null) {
             throw in.problem("unknown command '" + shown(words) + "'");
@@ -115,7 +124,11 @@ final class AofRun {
         if (!command.spec().accepts(words.count())) {
             throw in.problem("wrong number of arguments for '" + shown(words) + "'");
         }
-        keyspace.timeOfLoading(System.currentTimeMillis());
+        keyspace.timeOfLoading(times == null ? System.currentTimeMillis() : times.latest(in.offset()));
+        if (times != null && command.spec().doc().group().equals("hash")) {
+            List<byte[]> named = IntStream.range(2, words.count()).mapToObj(words::copy).toList();
+            keyspace.database(database).hashes().removeExpired(words.copy(1), named, times.earliest(in.offset()));
+        }
         reply.reset();
         try {
             command.run(on.next(database, commands));

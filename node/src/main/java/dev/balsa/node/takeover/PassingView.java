@@ -66,7 +66,8 @@ final class PassingView implements Snapshot {
         return named.has(entry.segment(), entry.keyOffset(), entry.keyLength());
     }
 
-    private static void hold(Keyspace keyspace, int database, EntryView entry) {
+    /** Copies a key into a keyspace. */
+    static void hold(Keyspace keyspace, int database, EntryView entry) {
         byte[] key = new byte[entry.keyLength()];
         MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
         Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.deadlineMillis())),

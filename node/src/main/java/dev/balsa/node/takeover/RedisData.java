@@ -64,12 +64,19 @@ public final class RedisData {
     private final boolean appendOnly;
 
     private final List<Path> passedOver;
+    private final @Nullable EntryTimes times;
 
     private RedisData(Path place, List<Path> files, boolean appendOnly) {
         this(place, files, appendOnly, List.of());
     }
 
     private RedisData(Path place, List<Path> files, boolean appendOnly, List<Path> passedOver) {
+        this(place, files, appendOnly, passedOver, null);
+    }
+
+    private RedisData(Path place, List<Path> files, boolean appendOnly, List<Path> passedOver,
+            @Nullable EntryTimes times) {
+        this.times = times;
         this.place = place;
         this.files = List.copyOf(files);
         this.appendOnly = appendOnly;
@@ -174,7 +181,12 @@ public final class RedisData {
 
     /** What comes behind {@link #base}. */
     RedisData changes() {
-        return new RedisData(place, files.subList(1, files.size()), true);
+        return new RedisData(place, files.subList(1, files.size()), true, List.of(), times);
+    }
+
+    /** Returns the same files, whose commands are replayed at the given times instead of the current time. */
+    public RedisData replayedAt(EntryTimes entryTimes) {
+        return new RedisData(place, files, appendOnly, passedOver, entryTimes);
     }
 
     List<Path> files() {
@@ -201,7 +213,7 @@ public final class RedisData {
      */
     public void load(Keyspace keyspace, Hearer hearer) throws IOException {
         Odd odd = new Odd(hearer);
-        AofRun run = new AofRun(keyspace, odd::add);
+        AofRun run = new AofRun(keyspace, odd::add, times);
         keyspace.timeOfLoading(System.currentTimeMillis());
         for (Path file : files) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

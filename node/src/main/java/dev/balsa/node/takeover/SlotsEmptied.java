@@ -25,8 +25,11 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
 
     /** What the PING says. */
     public static String text(int database, List<SlotRange> slots) {
-        return BEGINNING + (database == ALL ? EVERY : database) + ":"
-                + slots.stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(","));
+        return BEGINNING + (database == ALL ? EVERY : database) + ":" + text(slots);
+    }
+
+    static String text(List<SlotRange> slots) {
+        return slots.stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(","));
     }
 
     /** Null: the command is none. */
@@ -35,12 +38,17 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
             return null;
         }
         String[] parts = command.text(1).split(":", -1);
+        return new SlotsEmptied(parts[1].equals(EVERY) ? ALL : Integer.parseInt(parts[1]), ranges(parts[2]));
+    }
+
+    static List<SlotRange> ranges(String text) {
         List<SlotRange> slots = new ArrayList<>();
-        for (String range : parts[2].split(",", -1)) {
+        // A group between its creation and its first slots has none.
+        for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             String[] ends = range.split("-", -1);
             slots.add(new SlotRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[1])));
         }
-        return new SlotsEmptied(parts[1].equals(EVERY) ? ALL : Integer.parseInt(parts[1]), slots);
+        return slots;
     }
 
     /** Deletes the keys that went. */
@@ -59,13 +67,17 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
 
     private static void empty(Database of, int slot) {
         while (of.sizeOfSlot(slot) > 0) {
-            List<byte[]> keys = new ArrayList<>();
-            of.scanSlot(slot, AT_ONCE, ref -> {
-                byte[] key = new byte[of.keyLength(ref)];
-                MemorySegment.copy(of.segment(), ValueLayout.JAVA_BYTE, of.keyOffset(ref), key, 0, key.length);
-                keys.add(key);
-            });
-            keys.forEach(key -> of.remove(key, 0, key.length));
+            keys(of, slot, AT_ONCE).forEach(key -> of.remove(key, 0, key.length));
         }
+    }
+
+    static List<byte[]> keys(Database of, int slot, int most) {
+        List<byte[]> keys = new ArrayList<>();
+        of.scanSlot(slot, most, ref -> {
+            byte[] key = new byte[of.keyLength(ref)];
+            MemorySegment.copy(of.segment(), ValueLayout.JAVA_BYTE, of.keyOffset(ref), key, 0, key.length);
+            keys.add(key);
+        });
+        return keys;
     }
 }

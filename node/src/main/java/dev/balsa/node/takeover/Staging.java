@@ -6,10 +6,12 @@ import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import java.io.IOException;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The data of a Redis in this process's memory, on its way to the groups. Nothing reaches them before all of it was
@@ -83,6 +85,24 @@ public final class Staging implements AutoCloseable {
             if (!loaded) {
                 keyspace.close();
             }
+        }
+    }
+
+    /** Returns a copy of the keys that match, without functions. Instead of {@link #forEach}. */
+    public Staging matching(Predicate<byte[]> keys) {
+        Keyspace matches = new Keyspace(DATABASES, ARENA_BYTES);
+        try {
+            matches.timeOfLoading(0);
+            forEach((database, entry) -> {
+                if (keys.test(entry.segment().asSlice(entry.keyOffset(), entry.keyLength())
+                        .toArray(ValueLayout.JAVA_BYTE))) {
+                    PassingView.hold(matches, database, entry);
+                }
+            });
+            return new Staging(data, matches);
+        } catch (RuntimeException e) {
+            matches.close();
+            throw e;
         }
     }
 

@@ -6,8 +6,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ final class FakeS3 implements AutoCloseable {
     final Map<String, byte[]> objects = new TreeMap<>();
     final Map<String, TreeMap<Integer, byte[]>> uploads = new HashMap<>();
     final List<String> asked = new ArrayList<>();
-    /** What the next requests meet: {@code 503 SlowDown}, {@code cut}, {@code lost}, {@code late}, {@code half}. */
+    /** What the next requests meet: a status such as {@code 503 SlowDown}, cut, lost, late, blank, half or stall. */
     final Queue<String> faults = new ArrayDeque<>();
     private final HttpServer server;
 
@@ -37,10 +37,11 @@ final class FakeS3 implements AutoCloseable {
         server.start();
     }
 
-    S3Store store(int partBytes) {
-        S3Signature keys = new S3Signature("id", "dummy", "", "us-east-1");
-        URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/bucket");
-        return new S3Store(new S3Bucket(uri, "bucket", keys), "at/", "s3://bucket/at", partBytes);
+    S3Store store(int partBytes, Duration idleTimeout) {
+        Map<String, String> environment = Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "dummy",
+                "AWS_REGION", "", "AWS_ENDPOINT_URL", "http://127.0.0.1:" + server.getAddress().getPort());
+        return new S3Store(new S3Bucket(S3Clients.of(environment, idleTimeout), "bucket"), "at/", "s3://bucket/at",
+                partBytes);
     }
 
     private synchronized void serve(HttpExchange exchange) throws IOException {
@@ -49,7 +50,7 @@ final class FakeS3 implements AutoCloseable {
         Map<String, String> query = new HashMap<>();
         String text = exchange.getRequestURI().getQuery();
         for (String pair : text == null ? new String[0] : text.split("&")) {
-            query.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
+            query.put(pair.split("=", 2)[0], pair.substring(pair.indexOf('=') + 1));
         }
         asked.add(exchange.getRequestMethod() + " " + key);
         String fault = faults.isEmpty() ? "" : faults.remove();
@@ -85,7 +86,10 @@ final class FakeS3 implements AutoCloseable {
             case "POST" -> {
                 if (upload.isEmpty()) {
                     uploads.put("u" + asked.size(), new TreeMap<>());
-                    return "<UploadId>u" + asked.size() + "</UploadId>";
+                    return "<Result><UploadId>u" + asked.size() + "</UploadId></Result>";
+                }
+                if (fault.equals("blank")) {
+                    return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n   ";
                 }
                 if (fault.equals("late")) {
                     return "<Error><Code>InternalError</Code></Error>";
@@ -97,7 +101,7 @@ final class FakeS3 implements AutoCloseable {
                 ByteArrayOutputStream whole = new ByteArrayOutputStream();
                 parts.values().forEach(whole::writeBytes);
                 objects.put(key, whole.toByteArray());
-                return "<CompleteMultipartUploadResult/>";
+                return "<CompleteMultipartUploadResult><ETag>x</ETag></CompleteMultipartUploadResult>";
             }
             case "DELETE" -> {
                 objects.remove(upload.isEmpty() ? key : "");
@@ -126,11 +130,11 @@ final class FakeS3 implements AutoCloseable {
                 page.add(new Store.Item(object.getKey(), object.getValue().length));
             }
         }
-        StringBuilder text = new StringBuilder("<IsTruncated>" + more + "</IsTruncated>");
+        StringBuilder text = new StringBuilder("<ListBucketResult><IsTruncated>" + more + "</IsTruncated>");
         page.forEach(item -> text.append("<Contents><Key>").append(item.name()).append("</Key><Size>")
                 .append(item.bytes()).append("</Size></Contents>"));
         String next = more ? "<NextContinuationToken>" + page.getLast().name() + "</NextContinuationToken>" : "";
-        return text.append(next).toString();
+        return text.append(next).append("</ListBucketResult>").toString();
     }
 
     private String get(HttpExchange exchange, String key, String fault) throws IOException {
@@ -141,9 +145,12 @@ final class FakeS3 implements AutoCloseable {
         String range = exchange.getRequestHeaders().getFirst("Range");
         int from = range == null ? 0 : Integer.parseInt(range.replaceAll("[^0-9]", ""));
         exchange.sendResponseHeaders(range == null ? 200 : 206, object.length - from);
-        exchange.getResponseBody().write(object, from, fault.equals("half") ? object.length / 2 : object.length - from);
+        exchange.getResponseBody().write(object, from,
+                fault.matches("half|stall") ? object.length / 2 : object.length - from);
         exchange.getResponseBody().flush();
-        exchange.close();
+        if (!fault.equals("stall")) {
+            exchange.close();
+        }
         return "";
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,7 @@ class S3StoreTest {
     @BeforeEach
     void start() throws IOException {
         s3 = new FakeS3();
-        store = s3.store(PART_BYTES);
+        store = s3.store(PART_BYTES, S3Clients.IDLE_TIMEOUT);
     }
 
     @AfterEach
@@ -34,7 +35,7 @@ class S3StoreTest {
 
     @Test
     void lists_page_by_page_and_only_what_is_below_its_name() throws IOException {
-        s3.objects.put("elsewhere", S3Store.NOTHING);
+        s3.objects.put("elsewhere", new byte[0]);
         for (int i = 0; i < 5; i++) {
             put("x/" + i, "y");
         }
@@ -81,6 +82,21 @@ class S3StoreTest {
     }
 
     @Test
+    void a_download_that_stalls_is_resumed() throws IOException {
+        put("a", "0123456789");
+        store = s3.store(PART_BYTES, Duration.ofMillis(500));
+        s3.faults.add("stall");
+        assertThat(read("a")).isEqualTo("0123456789");
+    }
+
+    @Test
+    void status_200_without_a_result_does_not_complete_an_upload() throws IOException {
+        s3.faults.addAll(List.of("", "", "", "blank"));
+        put("a", "01234567");
+        assertThat(read("a")).isEqualTo("01234567");
+    }
+
+    @Test
     void what_does_not_pass_is_one_sentence() {
         s3.faults.addAll(List.of("404 NoSuchBucket", "403 SignatureDoesNotMatch", "301 PermanentRedirect"));
         assertThatThrownBy(() -> store.list("")).isInstanceOf(UserError.class)
@@ -88,7 +104,8 @@ class S3StoreTest {
         assertThatThrownBy(() -> put("a", "b")).hasMessageContaining("AWS_ACCESS_KEY_ID")
                 .hasMessageNotContaining("dummy");
         assertThatThrownBy(() -> read("a")).hasMessageContaining("AWS_REGION");
-        assertThatThrownBy(() -> S3Store.of("s3://b", Map.of())).hasMessageContaining("AWS_SECRET_ACCESS_KEY");
+        assertThatThrownBy(() -> S3Store.of("s3://b", Map.of("AWS_ACCESS_KEY_ID", "id")))
+                .hasMessageContaining("AWS_SECRET_ACCESS_KEY");
     }
 
     private void put(String name, String text) throws IOException {

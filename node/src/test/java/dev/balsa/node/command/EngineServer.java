@@ -3,6 +3,7 @@ package dev.balsa.node.command;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
@@ -14,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Our commands against a keyspace in this process, with a clock of its own. What a front does before a command runs
@@ -30,6 +32,7 @@ final class EngineServer implements Server {
     private long nowMillis;
     private int database;
     private long seed = 1;
+    private @Nullable Witness witness;
 
     /** Users of whom scripts have the rights. */
     private static final class WithUsers implements Scripting.Surroundings {
@@ -54,6 +57,11 @@ final class EngineServer implements Server {
     /** Which effects commands have: those of Redis 7.2 throughout, or in scripts some of 7.0. */
     void as72(boolean throughout) {
         scripting.as72(throughout);
+    }
+
+    /** Lets an observer run the commands from now on. */
+    void witness(Witness observer) {
+        witness = observer;
     }
 
     /** What the commands run against. */
@@ -98,7 +106,12 @@ final class EngineServer implements Server {
         } else if (command.spec().name().startsWith("command")) {
             commands.run(args, reply);
         } else {
-            command.body().run(new Call(keyspace, args, reply, scripting).next(database, seed++));
+            Call call = new Call(keyspace, args, reply, scripting).next(database, seed++);
+            if (witness == null) {
+                command.body().run(call);
+            } else {
+                witness.run(command, call);
+            }
             if (command.spec().isWrite()) {
                 keyspace.reclaim(8);
             }

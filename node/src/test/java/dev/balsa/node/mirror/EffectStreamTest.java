@@ -102,6 +102,28 @@ class EffectStreamTest {
         assertThat(after(15, 22)).isNull();
     }
 
+    @Test
+    void writes_to_migrated_slots_follow_the_last_write_of_their_source() {
+        stream.keep(MIB);
+        // The slots go from group 0 to group 1 and on to group 2; this node applies the logs in the opposite order.
+        handOver("c", "c takes;", new Handover(2, 0, Map.of(1, 5L)));
+        write("c", "c writes;");
+        handOver("b", "b takes;", new Handover(1, 0, Map.of(0, 7L)));
+        handOver("b", "b fences;", new Handover(1, 5, Map.of()));
+        write("a", "a writes;");
+        assertThat(stream.mark(Map.of(), "1")).isNegative();
+        assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
+        handOver("a", "a fences;", new Handover(0, 7, Map.of()));
+        assertThat(read(0, stream.end())).isEqualTo("a writes;a fences;b takes;b fences;c takes;c writes;");
+        assertThat(stream.mark(Map.of(), "1")).isPositive();
+    }
+
+    private void handOver(String writer, String text, Handover handover) {
+        RespWriter effects = new RespWriter(64);
+        effects.raw(text.getBytes(StandardCharsets.US_ASCII), 0, text.length());
+        stream.append(writer, effects, 0, handover);
+    }
+
     private @Nullable String after(long a, long b) {
         byte[] changes = stream.after(Map.of("a", a, "b", b), follower);
         return changes == null ? null : new String(changes, StandardCharsets.US_ASCII);

@@ -117,6 +117,9 @@ public final class KeyPositions {
             return spec.begin();
         }
         int count = args.count();
+        if (keyword.startsWith("STORE")) {
+            return lastStore(spec.begin(), args, keyword);
+        }
         if (spec.begin() > 0) {
             for (int i = spec.begin(); i < count - 1; i++) {
                 if (named(args, i, keyword)) {
@@ -131,6 +134,18 @@ public final class KeyPositions {
             }
         }
         return NOT_FOUND;
+    }
+
+    /** GEORADIUS writes to the last of several STORE or STOREDIST keys, and a key may be spelled like an option. */
+    private static int lastStore(int from, Args args, String keyword) {
+        int found = NOT_FOUND;
+        for (int i = from; i < args.count() - 1; i++) {
+            if (args.is(i, "STORE") || args.is(i, "STOREDIST")) {
+                found = args.is(i, keyword) ? i + 1 : found;
+                i++;
+            }
+        }
+        return found;
     }
 
     private static boolean named(Args args, int i, @Nullable String keyword) {

@@ -68,6 +68,11 @@ final class DiskRoom {
         return own == null ? majorityFull : own;
     }
 
+    /** Whether only this leader lacks space: writes then wait for its successor instead of failing. */
+    boolean isHandingOver() {
+        return full != null && missingMajority() == null;
+    }
+
     /** A member says that it has no room. */
     void heard(String peer) {
         if (!peer.equals(config.self())

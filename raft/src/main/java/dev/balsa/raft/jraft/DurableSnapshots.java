@@ -3,6 +3,8 @@ package dev.balsa.raft.jraft;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
@@ -11,8 +13,10 @@ import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +33,7 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     private final Path directory;
     private final Path temporary;
     private final RaftOptions options;
+    private volatile @Nullable SnapshotDownload download;
 
     DurableSnapshots(String path, RaftOptions options) {
         super(path, null, options);
@@ -41,9 +46,7 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     @Override
     public boolean init(Void nothing) {
         try {
-            if (Files.exists(directory)) {
-                DiskSync.directory(directory);
-            }
+            DiskSync.directory(DiskSync.createDirectories(directory));
         } catch (IOException e) {
             LOG.error("{} cannot be synced", directory, e);
             return false;
@@ -69,6 +72,32 @@ final class DurableSnapshots extends LocalSnapshotStorage {
             LOG.error("cannot prepare {}", temporary, e);
             return null;
         }
+    }
+
+    @Override
+    public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
+        SnapshotDownload started = new SnapshotDownload(this, uri, copierOptions);
+        download = started;
+        started.start();
+        return started;
+    }
+
+    /** Describes the current transfer from the leader; null if there is none. */
+    @Nullable String transfer() {
+        SnapshotDownload latest = download;
+        return latest == null ? null : latest.progress();
+    }
+
+    /** Returns a writer for the snapshot with this manifest. What an earlier transfer of it has left is kept. */
+    SnapshotWriter resumeOrCreate(byte[] manifest) throws IOException {
+        Path file = temporary.resolve(SnapshotManifest.FILE_NAME);
+        boolean resumes = Files.exists(file) && Arrays.equals(Files.readAllBytes(file), manifest);
+        SnapshotWriter writer = create(!resumes);
+        if (writer == null) {
+            throw new IOException("cannot prepare " + temporary);
+        }
+        DiskSync.file(Files.write(file, manifest));
+        return writer;
     }
 
     private void deleteTemporary() throws IOException {

@@ -154,7 +154,7 @@ final class JRaftGroup implements RaftGroup {
                     ? new RaftFailure.Closed(reason)
                     : new RaftFailure.NotLeader(seen.leader()));
         } else if (noRoom != null) {
-            proposal.failed(new RaftFailure.Closed(noRoom));
+            proposal.failed(room.isHandingOver() ? new RaftFailure.NotLeader(null) : new RaftFailure.Closed(noRoom));
         } else if (proposalsInFlight.incrementAndGet() > config.limits().entriesInFlightMax()) {
             proposalsInFlight.decrementAndGet();
             proposal.failed(new RaftFailure.Busy(config.limits().entriesInFlightMax() + " entries are in flight"));
@@ -172,7 +172,7 @@ final class JRaftGroup implements RaftGroup {
             reason = paused;
         }
         if (reason == null) {
-            reason = replica.disagreement();
+            reason = replica.obstacle();
         }
         return reason == null ? room.refusal() : reason;
     }

@@ -238,19 +238,27 @@ public final class JRaftHost implements RaftHost {
 
     private void tick() {
         ticks++;
-        introductions.tick(ticks,
-                () -> groups.stream().flatMap(group -> group.whereabouts().stream()).collect(Collectors.toSet()));
+        try {
+            introductions.tick(ticks,
+                    () -> groups.stream().flatMap(group -> group.whereabouts().stream()).collect(Collectors.toSet()));
+        } catch (Throwable t) {
+            report(t);
+        }
         for (JRaftGroup group : groups) {
             watch.begins(group, ticks);
             try {
                 group.tick();
             } catch (Throwable t) {
-                // The clock must go on for the other groups.
-                LOG.error("group {}: its housekeeping failed", group.name(), t);
+                report(t);
             } finally {
                 watch.ends();
             }
         }
+    }
+
+    /** Reports a failure like that of any thread, but keeps the clock running. */
+    private static void report(Throwable failure) {
+        Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
     }
 
     @Override

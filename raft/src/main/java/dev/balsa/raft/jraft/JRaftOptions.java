@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.snapshot.ThroughputSnapshotThrottle;
 import dev.balsa.raft.RaftConfig;
+import java.util.concurrent.TimeUnit;
 
 /** Every setting of JRaft that matters, with its reason. Stateless. */
 final class JRaftOptions {
@@ -60,8 +61,9 @@ final class JRaftOptions {
         options.setSnapshotUri(Storages.snapshotDirectory(config).toString());
         // The state machine says when a snapshot is due: it knows what its log costs.
         options.setSnapshotIntervalSecs(0);
-        // Stop-and-wait at one RPC per file chunk already; the throttle keeps a recovering replica from starving the
-        // others.
+        // The follower ends a transfer that makes no progress (RemoteFile), and a dead connection fails this request.
+        options.setRpcInstallSnapshotTimeout((int) TimeUnit.DAYS.toMillis(7));
+        // The throttle keeps a recovering replica from starving the others.
         options.setSnapshotThrottle(
                 new ThroughputSnapshotThrottle(Math.max(config.limits().snapshotBytesPerSecondMax(), 1 << 20), 10));
         // Membership changes come through RaftGroup only, one replica at a time.

@@ -10,8 +10,8 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.ring.NodeRings;
+import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -87,10 +87,11 @@ final class Replica {
         return identity;
     }
 
-    /** What keeps the group from being founded, null = nothing that only people can mend. */
-    @Nullable String disagreement() {
+    /** Why the replica cannot serve yet: a conflict during bootstrap, or a snapshot transfer. Null if neither. */
+    @Nullable String obstacle() {
         Founding asking = founding;
-        return asking == null ? null : asking.disagreement();
+        Storages open = storages;
+        return asking != null ? asking.disagreement() : open == null ? null : open.transfer();
     }
 
     long firstLogIndex() {
@@ -119,7 +120,7 @@ final class Replica {
         GroupThreads.open(config.group());
         threads = true;
         try {
-            Files.createDirectories(config.directory());
+            DiskSync.createDirectories(config.directory());
             ReplicaIdentity known = ReplicaIdentity.readOrDraw(config);
             identity = known;
             if (known.member()) {
@@ -237,10 +238,8 @@ final class Replica {
 
     private RaftStartException cannotStart(@Nullable String reason, @Nullable Throwable cause) {
         String advice = adapter.wasUnable() ? "Nothing is wrong with its files: leave them as they are"
-                : "Do not delete single files. If a majority of the other members is healthy, move "
-                        + config.directory()
-                        + " away and start again: the replica then rejoins with a copy of their data";
-        String text = "group " + config.group() + " cannot start on " + config.self() + ": " + reason + ". " + advice;
+                : ReplicaCheck.rejoinAdvice(config.directory());
+        String text = ReplicaCheck.refusal(config.group(), config.self(), reason, advice);
         return cause == null ? new RaftStartException(text) : new RaftStartException(text, cause);
     }
 

@@ -76,7 +76,7 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
     static ReplicaIdentity readOrDraw(RaftConfig config) throws IOException {
         Path file = config.directory().resolve(FILE_NAME);
         if (!Files.exists(file)) {
-            refuseOrphans(config, file);
+            refuseOrphans(config.directory(), file);
             var drawn = new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of());
             drawn.write(config.directory());
             return drawn;
@@ -91,23 +91,33 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             identity.write(config.directory());
         }
         if (identity.member) {
-            refuseMissing(config);
+            refuseMissing(config.directory());
         }
         return identity;
     }
 
-    private static void refuseOrphans(RaftConfig config, Path file) throws IOException {
-        if (VoteStorage.exists(Storages.votesDirectory(config))
-                || holdsAny(Storages.logDirectory(config))
-                || holdsAny(Storages.snapshotDirectory(config))) {
+    /** Checks the identity, and that no part of the replica is missing. Changes nothing. */
+    static void verify(Path directory) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        if (!Files.exists(file)) {
+            refuseOrphans(directory, file);
+        } else if (decode(SafeFile.read(file, MAGIC)).member) {
+            refuseMissing(directory);
+        }
+    }
+
+    private static void refuseOrphans(Path directory, Path file) throws IOException {
+        if (VoteStorage.exists(directory.resolve(Storages.VOTES))
+                || holdsAny(directory.resolve(Storages.LOG))
+                || holdsAny(directory.resolve(Storages.SNAPSHOTS))) {
             throw new DamagedFileException(file, 0, "it is missing, though there is a log, a snapshot or a vote");
         }
     }
 
     /** A term above 0 was written after the log was opened for the first time. */
-    private static void refuseMissing(RaftConfig config) throws IOException {
-        if (VoteStorage.termIn(Storages.votesDirectory(config)) > 0 && !holdsAny(Storages.logDirectory(config))) {
-            throw new DamagedFileException(Storages.logDirectory(config), 0, "the log is missing");
+    private static void refuseMissing(Path directory) throws IOException {
+        if (VoteStorage.termIn(directory.resolve(Storages.VOTES)) > 0 && !holdsAny(directory.resolve(Storages.LOG))) {
+            throw new DamagedFileException(directory.resolve(Storages.LOG), 0, "the log is missing");
         }
     }
 

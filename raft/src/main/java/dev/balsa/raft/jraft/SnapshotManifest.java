@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
@@ -78,6 +80,15 @@ final class SnapshotManifest {
                 }
             }
         }
+    }
+
+    /** Returns the files that the manifest in a directory lists, with their lengths. */
+    static Map<Path, Long> lengths(Path directory) throws IOException {
+        Map<Path, Long> lengths = new LinkedHashMap<>();
+        for (Entry entry : decode(SafeFile.read(directory.resolve(FILE_NAME), MAGIC)).entries) {
+            lengths.put(inside(directory, entry.name), entry.bytes);
+        }
+        return lengths;
     }
 
     /** A name comes from another replica too: it must not lead out of the directory. */

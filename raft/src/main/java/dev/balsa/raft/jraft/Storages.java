@@ -35,6 +35,8 @@ import org.rocksdb.WALRecoveryMode;
 final class Storages implements JRaftServiceFactory {
     /** Name of the directory of snapshots in the replica's. */
     static final String SNAPSHOTS = "snapshots";
+    static final String LOG = "log";
+    static final String VOTES = "votes";
 
     private static final int SEGMENT_BYTES = 32 << 20;
 
@@ -43,6 +45,7 @@ final class Storages implements JRaftServiceFactory {
     private final Consumer<Exception> unreadable;
     private volatile @Nullable LogStorage log;
     private volatile @Nullable VoteStorage votes;
+    private volatile @Nullable DurableSnapshots snapshots;
 
     /**
      * @param journal of all groups of the process; null = there is none
@@ -55,11 +58,11 @@ final class Storages implements JRaftServiceFactory {
     }
 
     static Path logDirectory(RaftConfig config) {
-        return config.directory().resolve("log");
+        return config.directory().resolve(LOG);
     }
 
     static Path votesDirectory(RaftConfig config) {
-        return config.directory().resolve("votes");
+        return config.directory().resolve(VOTES);
     }
 
     static Path snapshotDirectory(RaftConfig config) {
@@ -121,6 +124,12 @@ final class Storages implements JRaftServiceFactory {
         return last == null || !last.isStable() || last.getConf().isEmpty() ? null : last.getConf().listPeers();
     }
 
+    /** Describes the snapshot transfer to this replica; null if there is none. */
+    @Nullable String transfer() {
+        DurableSnapshots storage = snapshots;
+        return storage == null ? null : storage.transfer();
+    }
+
     /** What the log found wrong with itself while it opened, null = nothing. */
     @Nullable String logProblem() {
         return switch (log) {
@@ -154,7 +163,9 @@ final class Storages implements JRaftServiceFactory {
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new DurableSnapshots(options.getSnapshotUri(), options.getRaftOptions());
+        DurableSnapshots storage = new DurableSnapshots(options.getSnapshotUri(), options.getRaftOptions());
+        snapshots = storage;
+        return storage;
     }
 
     @Override

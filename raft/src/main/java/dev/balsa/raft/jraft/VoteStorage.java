@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,7 @@ final class VoteStorage implements RaftMetaStorage {
 
     /** Writes term 0 without a vote for a replica that starts for the first time. */
     static void create(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        DiskSync.createDirectories(directory);
         SafeFile.write(directory.resolve(FILE_NAME), MAGIC, new byte[Long.BYTES]);
     }
 

@@ -3,6 +3,7 @@ package dev.balsa.raft.segment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,20 @@ public final class DiskSync implements Closeable {
         try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
+    }
+
+    /** Creates a directory and its missing parents, and syncs each directory that gains an entry. */
+    public static Path createDirectories(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(directory)) {
+            createDirectories(parent);
+            Files.createDirectories(directory);
+            // A directory that may be written but not read cannot be opened for a sync.
+            if (Files.isReadable(parent)) {
+                directory(parent);
+            }
+        }
+        return directory;
     }
 
     /** Brings a file that was written by others to the disk, with its length. They must have written it just now. */

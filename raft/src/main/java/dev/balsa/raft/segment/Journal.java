@@ -126,6 +126,7 @@ public final class Journal implements Closeable {
             forEach(journal, found -> restore(found, log, listener));
             log.sync();
             log.sync(true);
+            log.journalReplayed();
         }
         opening.remove(name);
         left.remove(name);
@@ -140,10 +141,7 @@ public final class Journal implements Closeable {
         if (!found.isOf(log.id(), log.epoch()) || entry.index() < next) {
             return;
         }
-        if (entry.index() > next) {
-            throw new LogDamagedException(entry.file(), entry.offset(), next, "this entry of " + found.name()
-                    + " expected, entry " + entry.index() + " stands there");
-        }
+        found.requireIndex(next);
         log.append(found);
         if (entry.type() == RecordType.CONFIGURATION) {
             listener.configuration(entry);

@@ -68,6 +68,14 @@ final class JournalRound implements EntryBatch {
 
     /** An entry that was found in a journal, to be appended to its log. */
     record Found(String name, long logId, long epoch, LogRecord entry) implements EntryBatch {
+        /** @throws LogDamagedException if there is a gap between the log and this entry */
+        void requireIndex(long next) throws LogDamagedException {
+            if (entry().index() != next) {
+                throw new LogDamagedException(entry().file(), entry().offset(), next, "this entry of " + name()
+                        + " expected, entry " + entry().index() + " stands there");
+            }
+        }
+
         /** False if it belongs to another log of that name, or the log was cut since: then it was synced before. */
         boolean isOf(long id, long now) {
             return logId == id && epoch == now;

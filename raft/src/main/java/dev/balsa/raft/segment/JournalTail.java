@@ -48,7 +48,8 @@ final class JournalTail implements Closeable {
                     return null;
                 }
                 found.addAll(JournalRound.read(round));
-            } else if (next.isOf(meta.logId(), meta.epoch()) && next.entry().index() == last + 1) {
+            } else if (next.isOf(meta.logId(), meta.epoch()) && next.entry().index() > last) {
+                next.requireIndex(last + 1);
                 last++;
                 return next.entry();
             }

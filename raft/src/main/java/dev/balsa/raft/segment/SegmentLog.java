@@ -72,6 +72,8 @@ public final class SegmentLog implements Closeable {
     private volatile @Nullable IOException broken;
     private volatile boolean sync;
     private volatile boolean closed;
+    /** The end of the log may still be in the journal alone, so closing must not mark the log as complete. */
+    private volatile boolean awaitsJournal;
     private volatile LongConsumer onSync = nanos -> {};
 
     private SegmentLog(LogFiles files, SegmentLogConfig config, LogRecovery.Opened opened) {
@@ -85,6 +87,7 @@ public final class SegmentLog implements Closeable {
         this.nextIndex = segments.length == 0 ? firstIndex : segments[segments.length - 1].lastIndex() + 1;
         this.syncedIndex = nextIndex - 1;
         this.sync = config.sync();
+        this.awaitsJournal = meta.journalled();
     }
 
     /**
@@ -133,6 +136,10 @@ public final class SegmentLog implements Closeable {
         return meta.journalled();
     }
 
+    void journalReplayed() {
+        awaitsJournal = false;
+    }
+
     /** Comes before its entries count as written because they stand in a journal. Ends when the log is closed. */
     void beginJournal() throws IOException {
         changing.lock();
@@ -158,11 +165,7 @@ public final class SegmentLog implements Closeable {
 
     /** Bytes written to the segment files that hold live entries; the files are longer, reserved ahead. */
     public long writtenBytes() {
-        long bytes = 0;
-        for (Segment segment : segments) {
-            bytes += segment.end();
-        }
-        return bytes;
+        return Arrays.stream(segments).mapToLong(Segment::end).sum();
     }
 
     /**
@@ -570,7 +573,7 @@ public final class SegmentLog implements Closeable {
             try {
                 if (broken == null) {
                     syncAllSegments();
-                    if (meta.journalled()) {
+                    if (meta.journalled() && !awaitsJournal) {
                         meta.withJournal(false, syncedIndex).write(files);
                     }
                 }

@@ -2,6 +2,7 @@ package dev.balsa.raft.segment;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,34 @@ public final class SegmentLogReader implements Closeable {
     public static SegmentLogReader open(Path directory) throws IOException {
         LogFiles files = DiskFiles.lockShared(directory);
         try {
-            return open(files, () -> open(JournalFiles.besideLog(directory)));
+            return open(files, () -> openJournal(JournalFiles.besideLog(directory)));
         } catch (IOException | RuntimeException e) {
             files.close();
             throw e;
+        }
+    }
+
+    private static SegmentLogReader openJournal(Path journal) throws IOException {
+        if (!Files.exists(journal.resolve(LogMeta.FILE))) {
+            throw new IOException("the end of the log may stand in the directory " + journal + ", which is missing");
+        }
+        return open(journal);
+    }
+
+    /** Reads the whole log, with its end in the journal. Does nothing if the directory has no segment log. */
+    public static void verify(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (LogFiles files = DiskFiles.lockShared(directory)) {
+            if (LogDirectory.read(files).meta() == null) {
+                return;
+            }
+        }
+        try (SegmentLogReader log = open(directory)) {
+            while (log.next() != null) {
+                // Reading a record verifies it.
+            }
         }
     }
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
         name = "backup",
         description = "Keeps copies of everything at one moment, while writes go on, and every change behind them.",
         subcommands = {BackupNowCommand.class, BackupKeepCommand.class, BackupListCommand.class,
-                BackupVerifyCommand.class},
+                BackupLogCommand.class, BackupVerifyCommand.class},
         footer = {
             "",
             "Examples:",

@@ -19,9 +19,9 @@ final class BackupListCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Archive archive = place.archive();
-        for (Backup backup : archive.someBackups()) {
-            Instant end = archive.logEnd(backup);
+        Archive.Catalog catalog = place.archive().catalog();
+        for (Backup backup : catalog.backups()) {
+            Instant end = catalog.log().end(backup);
             say(String.format(Locale.ROOT, "%s  %s  %10s%s", backup.id(), backup.moment(), Length.size(backup.bytes()),
                     end.equals(backup.moment()) ? "" : "  and any second up to " + end));
         }

@@ -38,6 +38,9 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
         Archive archive = place.archive();
         Backup backup = BackupRun.run(origin.origin(), archive, this::tell);
         say("backup " + backup.id() + ": the state of " + backup.moment() + ", " + Length.size(backup.bytes()));
+        if (backup.users() == null) {
+            say("warning: the backup has no users, because this account lacks +acl|list");
+        }
         int gone = keep == null ? 0 : archive.prune(keep);
         if (gone > 0) {
             say("deleted " + (gone == 1 ? "1 old backup" : gone + " old backups"));

@@ -36,6 +36,7 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
         Archive archive = place.archive();
         try (Fetched fetched = Fetched.of(archive, new Restoration.Wish(id, Instant.MAX, ""), spool, this::say);
                 Staging staging = fetched.load()) {
+            fetched.requireComplete();
             say("all is well: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
                     + fetched.moment());
         }

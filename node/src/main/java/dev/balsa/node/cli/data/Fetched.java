@@ -7,10 +7,23 @@ import dev.balsa.node.takeover.Staging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The state of a moment as files on this machine, which are gone in the end. */
-record Fetched(Scratch scratch, Instant moment, Consumer<String> out) implements AutoCloseable {
+/** The state at a recovery point as temporary files, and whatever was wrong with it. Used by one thread. */
+final class Fetched implements AutoCloseable {
+    private final Scratch scratch;
+    private final Restoration.Result result;
+    private final Consumer<String> out;
+    private boolean incomplete;
+
+    private Fetched(Scratch scratch, Restoration.Result result, Consumer<String> out) {
+        this.scratch = scratch;
+        this.result = result;
+        this.out = out;
+    }
+
     static Fetched of(Archive archive, Restoration.Wish wish, Path spool, Consumer<String> out) throws IOException {
         Scratch scratch = Scratch.in(spool);
         try {
@@ -21,16 +34,39 @@ record Fetched(Scratch scratch, Instant moment, Consumer<String> out) implements
         }
     }
 
+    Instant moment() {
+        return result.moment();
+    }
+
+    /** Returns the lines of an ACL file, or null if the backup has no users. */
+    @Nullable List<String> users() {
+        return result.users();
+    }
+
     Staging load() throws IOException {
-        return Staging.whole(RedisData.at(scratch.directory()), new RedisData.Hearer() {
+        result.problems().forEach(this::report);
+        RedisData data = RedisData.at(scratch.directory());
+        return Staging.whole(result.times() == null ? data : data.replayedAt(result.times()), new RedisData.Hearer() {
             @Override
             public void odd(String line) {
-                out.accept("  " + line);
+                report(line);
             }
 
             @Override
             public void moved(Path file, long bytes) {}
         });
+    }
+
+    private void report(String problem) {
+        incomplete = true;
+        out.accept("  " + problem);
+    }
+
+    /** @throws IOException if {@link #load} has reported a problem */
+    void requireComplete() throws IOException {
+        if (incomplete) {
+            throw new IOException("the state as of " + moment() + " is incomplete: see the lines above");
+        }
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.engine.EntryView;
-import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.takeover.KeyPieces;
 import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.resp.RespReply;
@@ -30,6 +29,7 @@ final class ImportRun {
     private final Manner manner;
     private final Consumer<String> out;
     private final List<Small> together = new ArrayList<>();
+    private final FieldExpiryShift fields;
     private final long total;
     private long togetherBytes;
     private int database;
@@ -52,6 +52,7 @@ final class ImportRun {
         this.link = link;
         this.manner = manner;
         this.out = out;
+        fields = new FieldExpiryShift(manner.laterMillis);
         total = staging.keys();
     }
 
@@ -63,7 +64,7 @@ final class ImportRun {
                 return ImportLink.good(client.receive());
             });
         }
-        try {
+        try (fields) {
             staging.forEach(this::copy);
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -103,7 +104,7 @@ final class ImportRun {
             long deadline = entry.deadlineMillis();
             byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
             if (KeyPieces.isSmall(entry)) {
-                byte[] payload = DumpPayload.dump(entry);
+                byte[] payload = fields.payload(entry);
                 together.add(new Small(key, later, payload));
                 togetherBytes += payload.length;
                 if (together.size() == TOGETHER || togetherBytes >= TOGETHER_BYTES) {
@@ -111,7 +112,7 @@ final class ImportRun {
                 }
             } else {
                 sendTogether();
-                count(new LargeKeyImport(link, entry, key, later, manner.replace).run());
+                count(new LargeKeyImport(link, entry, key, later, fields, manner.replace).run());
             }
             if (System.nanoTime() - toldNanos > PROGRESS_NANOS) {
                 toldNanos = System.nanoTime();

@@ -27,6 +27,7 @@ final class LargeKeyImport {
     private static final int ATTEMPTS = 5;
 
     private final ImportLink link;
+    private final FieldExpiryShift fields;
     private final EntryView entry;
     private final byte[] key;
     private final byte[] name;
@@ -41,7 +42,9 @@ final class LargeKeyImport {
     }
 
     /** @param deadline of the key, as RESTORE takes it */
-    LargeKeyImport(ImportLink link, EntryView entry, byte[] key, byte[] deadline, boolean replace) {
+    LargeKeyImport(ImportLink link, EntryView entry, byte[] key, byte[] deadline, FieldExpiryShift fields,
+            boolean replace) {
+        this.fields = fields;
         this.deadline = deadline;
         this.link = link;
         this.entry = entry;
@@ -78,7 +81,7 @@ final class LargeKeyImport {
     }
 
     private void add(List<byte[][]> commands, long after) throws IOException {
-        List<byte[][]> all = new ArrayList<>(commands);
+        List<byte[][]> all = new ArrayList<>(commands.stream().map(fields::command).toList());
         all.add(new byte[][] {word("PEXPIRE"), name, word(ABANDONED_MILLIS)});
         link.run((client, repeated) -> {
             long now = watch(client);

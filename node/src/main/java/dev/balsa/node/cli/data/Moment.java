@@ -3,9 +3,8 @@ package dev.balsa.node.cli.data;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -14,16 +13,19 @@ final class Moment implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
         try {
-            if (text.length() <= "14:03:20.123".length() && text.contains(":") && !text.contains("-")) {
-                LocalTime time = LocalTime.parse(text);
-                Instant today = LocalDate.now(ZoneOffset.UTC).atTime(time).toInstant(ZoneOffset.UTC);
-                return today.isAfter(Instant.now()) ? today.minusSeconds(24 * 60 * 60) : today;
-            }
             String whole = text.strip().replace(' ', 'T');
-            return whole.endsWith("Z") ? Instant.parse(whole) : LocalDateTime.parse(whole).toInstant(ZoneOffset.UTC);
+            boolean hasOffset = whole.matches(".*:[0-9.]+(Z|[+-][0-9]{2}:[0-9]{2})");
+            String exact = hasOffset ? whole : whole + "Z";
+            if (exact.contains("T")) {
+                return OffsetDateTime.parse(exact).toInstant();
+            }
+            OffsetTime time = OffsetTime.parse(exact);
+            Instant today = LocalDate.now(time.getOffset()).atTime(time).toInstant();
+            return today.isAfter(Instant.now()) ? today.minusSeconds(24 * 60 * 60) : today;
         } catch (DateTimeException e) {
             throw new TypeConversionException(
-                    "'" + text + "' is no time: use 14:03:20 or 2026-12-20T14:03:20Z, in UTC");
+                    "'" + text + "' is no time: use 14:03:20 or "
+                            + "2026-12-20T14:03:20, in UTC or with an offset such as +08:00");
         }
     }
 }

@@ -5,13 +5,20 @@ import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AccessOptions;
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.files.WholeFile;
 import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.acl.UserFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,12 +31,14 @@ import picocli.CommandLine.Option;
         description = "Brings back everything as it was at a moment: the newest one, unless another is named.",
         footer = {
             "",
-            "Times are UTC: 14:03:20, 2026-12-20T14:03:20Z. The state is that of the last moment not later; there is "
-                    + "one each second.",
+            "Times are UTC unless they have an offset: 14:03:20, 2026-12-20T14:03:20+08:00. The state is that of the "
+                    + "last recovery point up to that time; there is one each second. Exit status 1 means that "
+                    + "something is missing, even if the rest was restored.",
             "",
             "Examples:",
             "  balsa restore /backups/prod --into 10.0.0.1:6379",
             "  balsa restore /backups/prod --at 14:03:20 --rdb then.rdb",
+            "  balsa restore /backups/prod --at 14:03:20 --match 'users:*' --into 10.0.0.1:6379 --replace",
             "  balsa restore /backups/prod --before FLUSHALL --into 10.0.0.1:6379 --missing-only"
         })
 public final class RestoreCommand extends Subcommand implements Callable<Integer> {
@@ -50,6 +59,17 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @Option(names = "--id", paramLabel = "ID", defaultValue = "", description = "As it was when this backup was taken.")
     @SuppressWarnings("NullAway.Init")
     private String id;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private KeyPatterns keys;
+
+    @Option(names = "--users", description = "With --into: also create the backup's users, and overwrite the rules and "
+            + "passwords of existing users with the same names.")
+    private boolean restoresUsers;
+
+    @Option(names = "--aclfile", paramLabel = "FILE", description = "Also write the backup's users to this ACL file.")
+    private @Nullable Path aclFile;
 
     @Option(names = "--rdb", paramLabel = "FILE", description = "Writes it to a file that Redis loads.")
     private @Nullable Path rdb;
@@ -88,21 +108,74 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         if (!id.isEmpty() && (at != null || !before.isEmpty())) {
             throw new UserError("--id names a moment by itself: leave --at and --before out");
         }
+        if (restoresUsers && to == null) {
+            throw new UserError("--users needs --into: use --aclfile FILE with --rdb");
+        }
         if (to != null) {
             checkEmpty(to);
         }
         Instant until = at == null ? Instant.MAX : at;
         try (Fetched fetched = Fetched.of(place.archive(), new Restoration.Wish(id, until, before), spool, this::say);
-                Staging staging = fetched.load()) {
+                Staging all = fetched.load();
+                Staging matches = keys.isEmpty() ? null : all.matching(keys)) {
+            Staging staging = matches == null ? all : matches;
             say((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.moment());
+            List<String> users = fetched.users();
+            if (users == null && (restoresUsers || aclFile != null)) {
+                throw new UserError("this backup has no users: leave out --users and --aclfile. Nothing was restored");
+            }
             if (file != null) {
-                staging.save(file);
+                save(staging, file);
             }
             if (to != null) {
                 bring(staging, to, fetched.moment());
             }
+            if (users != null) {
+                restoreUsers(users);
+            }
+            fetched.requireComplete();
         }
         return 0;
+    }
+
+    /** Replaces the file atomically. Only its owner may read it. */
+    private void save(Staging staging, Path file) throws IOException {
+        boolean exists = Files.exists(file);
+        Path target = exists ? file.toRealPath() : file.toAbsolutePath();
+        if (exists && !Files.isRegularFile(target)) {
+            staging.save(file);
+            return;
+        }
+        Path draft = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".part");
+        try {
+            staging.save(draft);
+            WholeFile.putInPlace(draft, target);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        if (exists) {
+            say("replaced " + file);
+        }
+    }
+
+    private void restoreUsers(List<String> lines) throws IOException {
+        if (aclFile != null) {
+            UserFile.write(aclFile.toAbsolutePath(), lines);
+        }
+        if (restoresUsers && address != null) {
+            try (RespClient client = RespClient.open(address, access.access(), TIMEOUT_MILLIS)) {
+                // The account of this connection comes last, because its new rules may forbid ACL SETUSER.
+                String own = "user " + ((RespReply.Bulk) client.ask("ACL", "WHOAMI")).text() + " ";
+                for (String line : lines.stream().sorted(Comparator.comparing(one -> one.startsWith(own))).toList()) {
+                    String[] words = line.replaceFirst("^user ([^ ]+)", "ACL SETUSER $1 reset").split(" ", -1);
+                    client.ask(Stream.of(words).map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                            .toArray(byte[][]::new));
+                }
+            }
+            say("restored " + lines.size() + " users");
+        } else if (aclFile == null && lines.size() > 1) {
+            say("the backup also has " + lines.size() + " users: --users or --aclfile restores them");
+        }
     }
 
     private void checkEmpty(String to) throws IOException {

@@ -1,16 +1,16 @@
-package dev.balsa.node.cli;
+package dev.balsa.node.cli.parts;
 
 import dev.balsa.proto.resp.Args;
 import java.util.Locale;
 
 /** A command as one types it into redis-cli, cut to what a line bears. Functions. */
-final class CommandText {
+public final class CommandText {
     private static final int ARGUMENT_BYTES_MAX = 64;
     private static final int ARGUMENTS_MAX = 16;
 
     private CommandText() {}
 
-    static String of(Args args) {
+    public static String of(Args args) {
         StringBuilder text = new StringBuilder();
         int shown = Math.min(args.count(), ARGUMENTS_MAX);
         for (int i = 0; i < shown; i++) {

@@ -6,6 +6,8 @@ public enum Export {
     AS_SENT,
     /** With its deadline as a point in time. */
     TIMED,
+    /** As the resulting state of the hash fields that it changed, with absolute expiry times. */
+    FIELDS,
     /** With the id that it replied. */
     WITH_ID,
     /** What it did when it did it, without waiting. */

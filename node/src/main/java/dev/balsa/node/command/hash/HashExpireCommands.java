@@ -30,16 +30,16 @@ import java.util.List;
 public final class HashExpireCommands {
     public static final List<Command> TABLE = table(
             write("hexpire", -6, call -> expire(call, Unit.SECONDS, "hexpire"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").key("RW UPDATE", 1)
+                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in seconds."),
             write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").key("RW UPDATE", 1)
+                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in milliseconds."),
             write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").key("RW UPDATE", 1)
+                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Sets the second at which fields of a hash die."),
             write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST).of("hash")
-                    .event("hexpire").key("RW UPDATE", 1)
+                    .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Sets the millisecond at which fields of a hash die."),
             read("httl", -5, call -> replyDeadlines(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
@@ -56,14 +56,14 @@ public final class HashExpireCommands {
                     .key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Removes the time to live of fields of a hash."),
             write("hgetdel", -5, HashExpireCommands::hgetDel, FAST).of("hash").event("hdel")
-                    .export(Export.WHAT_IS_LEFT).key("RW ACCESS DELETE", 1)
+                    .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
                     .doc("8.0.0", "O(N), N = fields", "Replies with the values of fields of a hash and removes them."),
             write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").event("hexpire")
-                    .export(Export.WHAT_IS_LEFT).key("RW ACCESS UPDATE", 1)
+                    .export(Export.FIELDS).key("RW ACCESS UPDATE", 1)
                     .doc("8.0.0", "O(N), N = fields",
                             "Replies with the values of fields of a hash and changes their time to live."),
             write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash").event("hset")
-                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
+                    .export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("8.0.0", "O(N), N = fields", "Sets fields of a hash together with their time to live."));
 
     /** Latest deadline of a field, in milliseconds since 1970: Redis keeps two of 48 bits free. */

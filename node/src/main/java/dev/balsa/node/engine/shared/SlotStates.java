@@ -176,6 +176,18 @@ public final class SlotStates {
         return open;
     }
 
+    /** Returns the highest attempt that is fenced now or has given slots away; 0 if there is none. */
+    public long lastFenced() {
+        return given.values().stream().reduce(departure == null ? 0 : departure.attempt, Math::max);
+    }
+
+    /** Returns, by source group, the last attempt that brought slots here. */
+    public SortedMap<Integer, Long> owned() {
+        TreeMap<Integer, Long> owned = new TreeMap<>();
+        arrivals.forEach((source, arrival) -> owned.put(source, arrival.owned));
+        return owned;
+    }
+
     /** Before anything else: the slots that the group has, if none have ever moved. */
     public void begin(BitSet founded) {
         if (version == 0) {

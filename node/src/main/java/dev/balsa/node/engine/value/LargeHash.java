@@ -3,6 +3,7 @@ package dev.balsa.node.engine.value;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -210,7 +211,7 @@ public final class LargeHash extends LargeValue {
      * Removes fields whose deadline is at most {@code millis}, working through about {@code limit} of them; returns
      * how much work it was. All are gone when {@link #nextDeadline} is after it.
      */
-    public int removeDue(long millis, int limit) {
+    public int removeDue(long millis, int limit, Consumer<byte[]> removed) {
         DeadlineHeap heap = deadlines;
         int work = 0;
         while (work < limit && heap != null && heap.first() <= millis) {
@@ -220,6 +221,7 @@ public final class LargeHash extends LargeValue {
             for (int due = due(hash, millis); due != 0; due = due(hash, millis)) {
                 byte[] name = table.elements().name(ValueSpace.offset(due));
                 remove(name, 0, name.length);
+                removed.accept(name);
                 work++;
             }
         }

@@ -1,5 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
+import java.net.SocketAddress;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param asksNames whether it knows the others by such names, too: then a connection counts only if whoever answers has
  *     the name that was meant, because hosts of names change
  * @param secret both ends must know it; empty for none. It never travels: each end proves that it knows it
+ * @param admits whether the secret is a valid credential now, for a peer at that address
  * @param tls mutual TLS, or null for plain TCP
  * @param loopThreads event loops for all Raft connections of the process; unused where loops are given
  */
@@ -18,33 +21,38 @@ public record RpcConfig(
         String name,
         boolean asksNames,
         String secret,
+        Predicate<SocketAddress> admits,
         @Nullable RaftTls tls,
         int loopThreads,
         RpcLimits limits,
         RpcTimes times) {
     /** One loop, no secret, plain TCP, default limits and times. */
     public static RpcConfig defaults(String clusterName) {
-        return new RpcConfig(clusterName, "", false, "", null, 1, RpcLimits.DEFAULT, RpcTimes.DEFAULT);
+        return new RpcConfig(clusterName, "", false, "", _ -> true, null, 1, RpcLimits.DEFAULT, RpcTimes.DEFAULT);
     }
 
     public RpcConfig withName(String newName, boolean asks) {
-        return new RpcConfig(clusterName, newName, asks, secret, tls, loopThreads, limits, times);
+        return new RpcConfig(clusterName, newName, asks, secret, admits, tls, loopThreads, limits, times);
     }
 
     public RpcConfig withSecret(String newSecret) {
-        return new RpcConfig(clusterName, name, asksNames, newSecret, tls, loopThreads, limits, times);
+        return withSecret(newSecret, admits);
+    }
+
+    public RpcConfig withSecret(String newSecret, Predicate<SocketAddress> newAdmits) {
+        return new RpcConfig(clusterName, name, asksNames, newSecret, newAdmits, tls, loopThreads, limits, times);
     }
 
     public RpcConfig withTls(@Nullable RaftTls newTls) {
-        return new RpcConfig(clusterName, name, asksNames, secret, newTls, loopThreads, limits, times);
+        return new RpcConfig(clusterName, name, asksNames, secret, admits, newTls, loopThreads, limits, times);
     }
 
     public RpcConfig withLimits(RpcLimits newLimits) {
-        return new RpcConfig(clusterName, name, asksNames, secret, tls, loopThreads, newLimits, times);
+        return new RpcConfig(clusterName, name, asksNames, secret, admits, tls, loopThreads, newLimits, times);
     }
 
     public RpcConfig withTimes(RpcTimes newTimes) {
-        return new RpcConfig(clusterName, name, asksNames, secret, tls, loopThreads, limits, newTimes);
+        return new RpcConfig(clusterName, name, asksNames, secret, admits, tls, loopThreads, limits, newTimes);
     }
 
     /** Without the secret: records end up in logs. */

@@ -96,6 +96,9 @@ final class ServerConnection extends FrameDecoder implements Connection {
             handshake.sendChallenge(channel);
         } else if (kind == Frames.PROOF && greeted) {
             handshake.onProof(in, bodyBytes);
+            if (!config.admits().test(channel.remoteAddress())) {
+                throw new CorruptedFrameException("the peer's secret is no valid credential: set cluster-secret");
+            }
             open = true;
             admit(config.limits().frameMaxBytes());
             server.opened(this);

@@ -1,0 +1,102 @@
+package dev.balsa.proxy.acl;
+
+import dev.balsa.proto.acl.User;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * A link has all rights, so its proof must stand for a credential that has all rights now:
+ *
+ *     proof of                         is accepted
+ *     cluster-secret                   always; no other proof is accepted then
+ *     requirepass, or no password      while the default user accepts it and is unrestricted
+ *     the same, as it was at start     from the address of a member, which cannot learn a new password
+ *
+ * A link that relies on a password is closed when the password stops being valid.
+ */
+
+/** Decides whether a connection may act as another process of the cluster. Thread-safe. */
+public final class LinkLogin {
+    private final Account trusted;
+    private final Supplier<User> defaultUser;
+    private final Map<String, Account> byPassword = new HashMap<>();
+    /** Lets this process log in at its own port. */
+    private final String ownSecret = UUID.randomUUID().toString();
+    private volatile String secret = "";
+    private volatile boolean dedicated;
+    private volatile String requirepass = "";
+
+    LinkLogin(User unrestricted, Supplier<User> defaultUser) {
+        this.trusted = new Account(unrestricted);
+        this.defaultUser = defaultUser;
+    }
+
+    /** @param isDedicated whether it is {@code cluster-secret}; otherwise it is the default user's password at start */
+    public void secret(String value, boolean isDedicated) {
+        secret = value;
+        dedicated = isDedicated;
+    }
+
+    void requirepass(String password) {
+        requirepass = password;
+    }
+
+    /** Whether the secret that the process started with is still a valid credential. */
+    public boolean isSecretValid() {
+        return dedicated || grantsAll(secret);
+    }
+
+    /** Returns the secret for the links of a standalone server, which lead to itself. */
+    public String standaloneSecret() {
+        return isSecretValid() ? secret : ownSecret;
+    }
+
+    /**
+     * @param fromMember whether the connection comes from the address of a member of a cluster of several nodes
+     * @param keptOut whether protected mode refuses anonymous clients from that address
+     * @return null if the connection is no link
+     */
+    public @Nullable Account authenticate(byte[] proof, BooleanSupplier fromMember, boolean keptOut) {
+        boolean known = proves(proof, secret);
+        if (proves(proof, ownSecret) || known && (dedicated || fromMember.getAsBoolean())) {
+            return trusted;
+        }
+        String password = known ? secret : requirepass;
+        return dedicated || keptOut || !proves(proof, password) ? null : account(password);
+    }
+
+    private synchronized @Nullable Account account(String password) {
+        return grantsAll(password) ? byPassword.computeIfAbsent(password, _ -> new Account(trusted.user())) : null;
+    }
+
+    /** Deletes and returns the accounts of links whose password the default user no longer accepts. */
+    synchronized List<Account> revoke() {
+        List<Account> revoked = new ArrayList<>();
+        for (String password : List.copyOf(byPassword.keySet())) {
+            if (!grantsAll(password)) {
+                revoked.add(byPassword.remove(password));
+            }
+        }
+        revoked.forEach(Account::delete);
+        return revoked;
+    }
+
+    private boolean grantsAll(String password) {
+        User user = defaultUser.get();
+        return user.unrestricted() && user.enabled()
+                && (user.noPassword()
+                        || !password.isEmpty() && user.accepts(password.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static boolean proves(byte[] proof, String secret) {
+        return MessageDigest.isEqual(LinkSecret.proof(secret), proof);
+    }
+}

@@ -1,0 +1,193 @@
+package dev.balsa.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.takeover.RedisData;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
+import dev.balsa.testkit.Seed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Properties of the change stream over every write command of the table, with time passing. */
+class ChangeStreamTest {
+    private static final int ROUNDS = Integer.getInteger("balsa.rounds", 12);
+    private static final int REQUESTS = 2_500;
+    private static final int DATABASES = 16;
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+    private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
+
+    private final long seed = Seed.of(ChangeStreamTest.class);
+    private final RandomRequests requests = new RandomRequests(seed);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void replaying_the_stream_at_any_later_time_gives_the_same_values_and_expiry_times() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            long start = 1_700_000_000_000L;
+            try (EngineServer origin = new EngineServer(start); EngineServer copy = new EngineServer(start)) {
+                Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round));
+                RedisData.at(file).load(copy.keyspace(), new RedisData.Hearer() {
+                    @Override
+                    public void odd(String line) {
+                        throw new AssertionError("seed " + seed + ": " + line);
+                    }
+
+                    @Override
+                    public void moved(Path read, long bytes) {}
+                });
+                for (long later : List.of(0L, 3_000L, DAY_MILLIS)) {
+                    origin.now(start + REQUESTS + later);
+                    copy.now(start + REQUESTS + later);
+                    assertThat(contents(copy)).as("seed %d, round %d", seed, round).isEqualTo(contents(origin));
+                }
+            }
+        }
+    }
+
+    @Integration
+    @Test
+    void redis_8_8_replays_it_to_the_same_values_and_expiry_times() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            // For Redis, either all short TTLs have passed or none has.
+            long start = System.currentTimeMillis() + (round % 2 == 0 ? -DAY_MILLIS : DAY_MILLIS);
+            Path files = Files.createDirectory(directory.resolve("redis" + round));
+            try (EngineServer origin = new EngineServer(start)) {
+                Files.write(files.resolve("appendonly.aof"), run(origin, round));
+                try (RedisServer server = RedisServer.start(Reference.REDIS_8_8, files, "--appendonly", "yes");
+                        RespConnection redis = new RespConnection(server.port())) {
+                    await().until(() -> !(redis.call("PING") instanceof Reply.Failure));
+                    origin.now(System.currentTimeMillis());
+                    assertThat(contents(redis)).as("seed %d, round %d", seed, round).isEqualTo(contents(origin));
+                }
+            }
+        }
+    }
+
+    /** Runs random writes, one each millisecond, and returns their stream. */
+    private byte[] run(EngineServer engine, int round) throws IOException {
+        engine.limits(EncodingLimits.DEFAULT.with("hash-max-listpack-entries", round % 3 == 0 ? 2 : 128));
+        RecordedStream stream = new RecordedStream(engine);
+        for (int i = 0; i < REQUESTS; i++) {
+            if (i % 10 == 0) {
+                // Random field names alone would rarely meet a field whose TTL is about to pass.
+                String key = "hash" + i / 10 % 4;
+                engine.call("HSETEX", key, "PX", "" + (1 + i % 97), "FIELDS", "2", "a", "50",
+                        "" + (char) ('b' + i % 7), "1");
+                engine.call("HINCRBY", "hash" + i / 30 % 4, "a", "1");
+                engine.call("XGROUP", "CREATE", "stream" + i / 10 % 4, "" + (char) ('a' + i % 12), "0", "MKSTREAM");
+            }
+            engine.call(nextWrite());
+            engine.pass(1);
+        }
+        engine.call("DBSIZE");
+        return stream.bytes();
+    }
+
+    private List<String> nextWrite() {
+        while (true) {
+            List<String> request = requests.next();
+            var command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));
+            if (command != null && command.spec().isWrite() && !command.spec().keySpecs().isEmpty()
+                    && !command.runsScript() && !request.getFirst().equalsIgnoreCase("balsa")) {
+                return request;
+            }
+        }
+    }
+
+    private static Map<String, String> contents(Server server) throws IOException {
+        Map<String, String> all = new TreeMap<>();
+        for (int database = DATABASES - 1; database >= 0; database--) {
+            server.call("SELECT", "" + database);
+            for (String key : texts(server.call("KEYS", "*"))) {
+                String type = server.call("TYPE", key).shown();
+                // Redis lists a hash until it looks at the fields and finds them all expired.
+                if (!type.equals("hash") || !texts(server.call("HKEYS", key)).isEmpty()) {
+                    all.put(database + " " + key,
+                            server.call("PEXPIRETIME", key).shown() + " " + value(server, key, type));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static String value(Server server, String key, String type) throws IOException {
+        if (type.equals("stream")) {
+            StringBuilder text = new StringBuilder(server.call("XRANGE", key, "-", "+").shown());
+            for (Reply group : ((Reply.Elements) server.call("XINFO", "GROUPS", key)).items()) {
+                List<Reply> fields = ((Reply.Elements) group).items();
+                text.append(fields.get(1).shown()).append(fields.get(7).shown())
+                        .append(server.call("XPENDING", key, ((Reply.Bulk) fields.get(1)).bytes()).shown());
+            }
+            return text.toString();
+        }
+        StringBuilder text = new StringBuilder(Payload.content(server, key));
+        for (String field : type.equals("hash") ? texts(server.call("HKEYS", key)) : Set.<String>of()) {
+            text.append(server.call("HPEXPIRETIME", key, "FIELDS", "1", field).shown());
+        }
+        return text.toString();
+    }
+
+    private static Set<String> texts(Reply list) {
+        return new TreeSet<>(((Reply.Elements) list).items().stream()
+                .map(item -> ((Reply.Bulk) item).bytes()).toList());
+    }
+
+    @Test
+    void the_size_of_an_effect_follows_the_command_and_its_reply_and_not_the_value() throws IOException {
+        try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
+            fillLargeValues(engine);
+            RecordedStream stream = new RecordedStream(engine);
+            Map<String, String> tooLarge = new TreeMap<>();
+            for (int i = 0; i < 4 * REQUESTS; i++) {
+                List<String> request = nextWrite();
+                for (String word : request) {
+                    if (word.matches("(" + String.join("|", TYPES) + ")[0-9]")) {
+                        engine.call("COPY", "large " + word.substring(0, word.length() - 1), word, "REPLACE");
+                    }
+                }
+                int before = stream.length();
+                int allowed = 300 + 10 * (request.toString().length() + engine.call(request).shown().length());
+                if (stream.length() - before > allowed) {
+                    tooLarge.putIfAbsent(request.getFirst(), request + ": " + (stream.length() - before) + " bytes");
+                }
+            }
+            assertThat(tooLarge).as("seed " + seed).isEmpty();
+        }
+    }
+
+    private static void fillLargeValues(EngineServer engine) throws IOException {
+        List<String> values = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            values.add(i < 12 ? "" + (char) ('a' + i) : Integer.toHexString(i * 0x9e3779b9).repeat(12));
+        }
+        engine.call("SET", "large string", String.join("", values));
+        for (String value : values) {
+            engine.call("RPUSH", "large list", value);
+            engine.call("SADD", "large set", value);
+            engine.call("ZADD", "large zset", "1", value);
+            engine.call("HSET", "large hash", value, "1");
+            engine.call("XADD", "large stream", "1-*", "field", value);
+        }
+        for (String group : values.subList(0, 3)) {
+            engine.call("XGROUP", "CREATE", "large stream", group, "0");
+            engine.call("XREADGROUP", "GROUP", group, "a", "COUNT", "3", "STREAMS", "large stream", ">");
+        }
+    }
+}
