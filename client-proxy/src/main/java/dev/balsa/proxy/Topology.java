@@ -7,7 +7,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.SlotMap;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.upstream.LeaderSource;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.proxy.upstream.Upstreams;

@@ -63,9 +63,8 @@ final class NodeUsers {
             users.take(read(file));
         }
         if (config.clusterPort() != 0 && !users.links().isSecretValid()) {
-            LOG.warn("proxies and new nodes cannot log in: cluster-secret is not set, and the default user"
-                    + " does not have"
-                    + " all rights with requirepass. Set cluster-secret");
+            LOG.warn("proxies and new nodes cannot log in: cluster-secret is not set, and the default user does not"
+                    + " have all rights with requirepass. Set cluster-secret");
         }
         AtomicBoolean warned = new AtomicBoolean(warn(config, configured, users));
         for (HostedGroup group : groups) {

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.tls;
 
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;

@@ -1,10 +1,10 @@
 package dev.balsa.proxy.upstream;
 
-import dev.balsa.proxy.figure.BackgroundFailures;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.pubsub.MessageSource;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.tracking.Invalidations;
 import dev.balsa.proxy.tracking.KeyChangeSource;
 import io.netty.channel.EventLoop;

@@ -5,7 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

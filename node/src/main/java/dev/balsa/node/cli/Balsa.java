@@ -7,7 +7,7 @@ import dev.balsa.node.cli.data.ImportCommand;
 import dev.balsa.node.cli.data.MigrateCommand;
 import dev.balsa.node.cli.data.RestoreCommand;
 import dev.balsa.node.cli.error.Failure;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.transport.HostNames;
 import java.util.Locale;
 import picocli.CommandLine;

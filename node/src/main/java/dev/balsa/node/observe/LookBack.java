@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.figure.BackgroundFailures;
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;

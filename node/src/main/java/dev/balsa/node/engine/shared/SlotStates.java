@@ -178,7 +178,11 @@ public final class SlotStates {
 
     /** Returns the highest attempt that is fenced now or has given slots away; 0 if there is none. */
     public long lastFenced() {
-        return given.values().stream().reduce(departure == null ? 0 : departure.attempt, Math::max);
+        long last = departure == null ? 0 : departure.attempt;
+        for (long attempt : given.values()) {
+            last = Math.max(last, attempt);
+        }
+        return last;
     }
 
     /** Returns, by source group, the last attempt that brought slots here. */

@@ -1,4 +1,4 @@
-package dev.balsa.proxy.figure;
+package dev.balsa.proxy.task;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
