@@ -274,6 +274,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>integration</groups>
+                  <excludedGroups>nightly</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports/integration</reportsDirectory>
                 </configuration>
               </execution>

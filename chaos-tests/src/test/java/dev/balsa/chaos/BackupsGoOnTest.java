@@ -8,6 +8,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,7 @@ class BackupsGoOnTest {
         }
     }
 
+    @Nightly
     @Test
     void each_moment_that_is_listed_is_whole_while_slots_move_and_groups_come_and_go() throws Exception {
         RedisServer.require();

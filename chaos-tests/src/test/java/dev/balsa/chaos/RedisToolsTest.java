@@ -9,7 +9,7 @@ import dev.balsa.chaos.clients.Tool;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people type who know Redis Cluster: redis-cli looks at it, a replica takes over, a dead node is forgotten. */
-@Integration
+@Nightly
 class RedisToolsTest {
     private static final Pattern SLOTS_OF_A_MASTER = Pattern.compile("\\| (\\d+) slots \\|");
 

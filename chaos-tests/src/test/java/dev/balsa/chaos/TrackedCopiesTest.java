@@ -8,7 +8,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.net.Socket;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other nodes, and the leader is killed: a copy is never older than what was answered a moment ago, and in the end no
  * copy is old.
  */
-@Integration
+@Nightly
 class TrackedCopiesTest {
     private static final int KEYS = 20;
     private static final int INVALID_MIN = 100;

@@ -2,6 +2,7 @@ package dev.balsa.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,8 @@ abstract class BenchmarkScenarios extends ClientScenarios {
         Prerequisites.program("redis-benchmark");
     }
 
+    /** Each MSET is a two-phase commit here, so the run takes minutes. */
+    @Nightly
     @Test
     void a_plain_port_answers_every_request() throws Exception {
         for (int number = 1; number <= ClientCluster.NODES; number++) {

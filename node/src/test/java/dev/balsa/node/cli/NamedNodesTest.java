@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,6 +123,7 @@ final class NamedNodesTest {
         }, client -> true);
     }
 
+    @Nightly
     @Test
     void they_go_round_under_load_and_a_client_of_one_that_lives_sees_nothing_of_it() throws Exception {
         writeNames();

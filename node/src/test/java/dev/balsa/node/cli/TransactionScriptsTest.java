@@ -7,6 +7,7 @@ import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -66,7 +67,8 @@ class TransactionScriptsTest {
 
     @Test
     void every_script_gets_the_replies_of_redis() throws Exception {
-        try (RedisServer redis = RedisServer.start(root, "--slowlog-log-slower-than", "-1")) {
+        // Redis 7.2 omits the reply of a failed AUTH inside MULTI, so its EXEC never completes.
+        try (RedisServer redis = RedisServer.start(Reference.REDIS_7_0, root, "--slowlog-log-slower-than", "-1")) {
             LocalNode node = LocalNode.start(root, "--maxclients", "10000", "--slowlog-log-slower-than", "-1");
             node.connect().close();
             connect(redis.port()).close();

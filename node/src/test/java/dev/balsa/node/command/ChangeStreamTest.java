@@ -42,7 +42,7 @@ class ChangeStreamTest {
         for (int round = 0; round < ROUNDS; round++) {
             long start = 1_700_000_000_000L;
             try (EngineServer origin = new EngineServer(start); EngineServer copy = new EngineServer(start)) {
-                Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round));
+                Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round, false));
                 RedisData.at(file).load(copy.keyspace(), new RedisData.Hearer() {
                     @Override
                     public void odd(String line) {
@@ -69,7 +69,7 @@ class ChangeStreamTest {
             long start = System.currentTimeMillis() + (round % 2 == 0 ? -DAY_MILLIS : DAY_MILLIS);
             Path files = Files.createDirectory(directory.resolve("redis" + round));
             try (EngineServer origin = new EngineServer(start)) {
-                Files.write(files.resolve("appendonly.aof"), run(origin, round));
+                Files.write(files.resolve("appendonly.aof"), run(origin, round, true));
                 try (RedisServer server = RedisServer.start(Reference.REDIS_8_8, files, "--appendonly", "yes");
                         RespConnection redis = new RespConnection(server.port())) {
                     await().until(() -> !(redis.call("PING") instanceof Reply.Failure));
@@ -80,8 +80,12 @@ class ChangeStreamTest {
         }
     }
 
-    /** Runs random writes, one each millisecond, and returns their stream. */
-    private byte[] run(EngineServer engine, int round) throws IOException {
+    /**
+     * Runs random writes, one each millisecond, and returns their stream.
+     *
+     * @param sortsAsText whether SORT gets ALPHA: Redis 7.2 and Balsa sort the empty string as 0, Redis 8.8 refuses it
+     */
+    private byte[] run(EngineServer engine, int round, boolean sortsAsText) throws IOException {
         engine.limits(EncodingLimits.DEFAULT.with("hash-max-listpack-entries", round % 3 == 0 ? 2 : 128));
         RecordedStream stream = new RecordedStream(engine);
         for (int i = 0; i < REQUESTS; i++) {
@@ -93,7 +97,11 @@ class ChangeStreamTest {
                 engine.call("HINCRBY", "hash" + i / 30 % 4, "a", "1");
                 engine.call("XGROUP", "CREATE", "stream" + i / 10 % 4, "" + (char) ('a' + i % 12), "0", "MKSTREAM");
             }
-            engine.call(nextWrite());
+            List<String> request = new ArrayList<>(nextWrite());
+            if (sortsAsText && request.getFirst().equalsIgnoreCase("sort")) {
+                request.add("ALPHA");
+            }
+            engine.call(request);
             engine.pass(1);
         }
         engine.call("DBSIZE");

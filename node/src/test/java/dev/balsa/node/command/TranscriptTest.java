@@ -22,8 +22,8 @@ class TranscriptTest {
     /** 2026-01-01; transcripts name no moments between this and 2096. */
     private static final long NOW_MILLIS = 1_767_225_600_000L;
 
-    /** Balsa replies as Redis 7.0 does here: with its RDB version in payloads, and with one of its error texts. */
-    private static final Set<String> AS_IN_7_0 = Set.of("dump.txt", "function-dump.txt", "eval.txt");
+    /** Balsa replies as Redis 7.0 does here: with its RDB version in payloads. */
+    private static final Set<String> AS_IN_7_0 = Set.of("dump.txt", "function-dump.txt");
 
     private static final Map<Reference, RedisConnection> SERVERS = new EnumMap<>(Reference.class);
 

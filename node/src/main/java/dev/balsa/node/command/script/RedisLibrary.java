@@ -108,7 +108,7 @@ final class RedisLibrary {
     /** Changes nothing: what goes to the replicas is the script itself. */
     private static Object setReplication(LuaState x, Object[] args) {
         if (args.length != 1) {
-            throw raised(x, "redis.set_repl() requires two arguments.");
+            throw raised(x, "redis.set_repl() requires one argument.");
         }
         Double flags = Numbers.toNumber(args[0]);
         if (flags != null && (flags.intValue() & ~REPLICATION_ALL) != 0) {
