@@ -86,6 +86,20 @@ tests:
           - {labels: '{alertname="BalsaClientsRefused"}', value: 1}
           - {labels: '{alertname="BalsaFault"}', value: 1}
 
+  - name: no first backup, and a failed task
+    interval: 1m
+    input_series:
+      - {series: 'balsa_backup_configured{job="balsa-nodes", instance="a"}', values: 1x70}
+      - {series: 'balsa_backup_last_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 0x70}
+      - {series: 'balsa_background_failures_total{job="balsa-nodes", instance="a"}', values: 0x60 1x10}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 50m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="BalsaBackupMissing"}', value: 1}
+          - {labels: '{alertname="BalsaBackgroundFailure"}', value: 1}
+
   - name: no backup for days
     interval: 1h
     input_series:

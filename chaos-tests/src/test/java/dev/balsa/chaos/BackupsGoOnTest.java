@@ -95,6 +95,28 @@ class BackupsGoOnTest {
         }
     }
 
+    @Nightly
+    @Test
+    void status_reports_that_the_node_that_writes_backups_is_down() throws Exception {
+        try (TestCluster cluster = TestCluster.create(directory, 4, 3)) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            Cli.cluster(cluster.node(1), "replicas", "3", "--wait", "60");
+            await().atMost(PATIENCE).until(() -> cluster.nodes().stream()
+                    .mapToInt(node -> TestCluster.applied(node).size()).sum() == 4 + 3 + 3);
+            for (NodeProcess node : cluster.nodes()) {
+                assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups")).isEqualTo("+OK");
+            }
+            await().atMost(PATIENCE).until(() -> count(directory.resolve("backups"), "manifest") == 1);
+            cluster.nodes().stream().filter(node -> TestCluster.applied(node).size() == 3).findFirst().orElseThrow()
+                    .kill();
+            String asked = cluster.nodes().stream().filter(NodeProcess::isAlive).findFirst().orElseThrow().ports()
+                    .clusterAddress();
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(Cli.balsa("status", "--addr", asked))
+                    .contains("writes the backups, is down"));
+        }
+    }
+
     private static long count(Path place, String ending) throws IOException {
         if (!Files.isDirectory(place)) {
             return 0;

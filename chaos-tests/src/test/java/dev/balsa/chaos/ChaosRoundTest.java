@@ -100,8 +100,8 @@ class ChaosRoundTest {
 
     private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int seconds, String bug)
             throws Exception {
-        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, 5, 12, 1, SEED, bug, directory, List.of(),
-                null, null);
+        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, 0, 5, 12, 1, SEED, bug, directory,
+                List.of(), null, null);
         System.out.println(plan.command());
         return new Runner(plan, System.out::println).run();
     }

@@ -89,6 +89,7 @@ class FullDiskTest {
             await().atMost(PATIENCE).until(() -> count(full, "admits writes again") > admitted);
             await().atMost(PATIENCE).until(() -> info(full).contains("aof_last_write_status:ok"));
         }
+        assertThat(writes.errors()).as(cluster::logs).isZero();
         awaitSame();
     }
 

@@ -34,7 +34,7 @@ class JourneyTest {
     @Test
     void a_cluster_of_the_released_commit_is_upgraded_and_reshaped_without_an_error() throws Exception {
         Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
-        Plan plan = new Plan(3, 3, SECONDS, WORKLOADS, List.of(), false, 5, 4, 1,
+        Plan plan = new Plan(3, 3, SECONDS, WORKLOADS, List.of(), false, 0, 5, 4, 1,
                 Seed.of(JourneyTest.class) & 0xffffffffL, "", directory.resolve("run"),
                 List.of("election-timeout-millis 1000"), new Plan.Travel(buildReleased()), null);
         Result result = new Runner(plan, System.out::println).run();

@@ -17,6 +17,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.slot.Slots;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.Set;
 
@@ -98,6 +99,12 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.util.stream..");
+
+    @ArchTest
+    static final ArchRule new_directories_are_synced = noClasses()
+            .should()
+            .callMethodWhere(target(owner(equivalentTo(Files.class))).and(target(nameMatching("createDirectories"))))
+            .because("DiskSync.createDirectories also syncs each directory that gains an entry");
 
     @ArchTest
     static final ArchRule packages_form_no_cycles =

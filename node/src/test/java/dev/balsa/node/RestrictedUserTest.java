@@ -3,18 +3,25 @@ package dev.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.cli.LocalNode;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What a connection with few rights, or none, gets from a running server. */
 @Integration
@@ -68,6 +75,61 @@ class RestrictedUserTest {
             }
             stop(node, admin);
         }
+    }
+
+    @Test
+    void no_command_shows_a_secret_or_the_value_of_a_foreign_key() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--cluster-port", "" + clusterPort,
+                "--requirepass", "marker-password", "--cluster-secret", "marker-secret");
+        try (RawClient admin = connect(node.port(), "AUTH", "marker-password")) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE").startsWith(":"));
+            for (String line : List.of("SET string marker", "RPUSH list marker", "HSET hash f marker",
+                    "SADD set marker", "ZADD zset 1 marker", "XADD stream 1 f marker", "RPUSH app:list string",
+                    "ACL SETUSER app on >pw ~app:* &* +@all -@dangerous +balsa +config|get +sort +sort_ro +info")) {
+                assertThat(admin.call(line)).doesNotStartWith("-");
+            }
+            admin.send("COMMAND", "LIST");
+            List<String> commands = ((RespReply.Array) admin.tree()).items().stream()
+                    .map(name -> ((RespReply.Bulk) name).text().replace('|', ' ')).toList();
+            assertThat(commands).contains("get", "balsa slow", "config get");
+            for (String command : commands) {
+                for (int port : List.of(node.port(), clusterPort)) {
+                    assertThat(repliesToEveryForm(port, command)).as(command).doesNotContain("marker");
+                }
+            }
+            assertThat(admin.call("GET string")).contains("marker");
+            stop(node, admin);
+        }
+    }
+
+    private static String repliesToEveryForm(int port, String command) throws IOException {
+        try (RawClient app = connect(port, "AUTH", "app", "pw")) {
+            ByteArrayOutputStream requests = new ByteArrayOutputStream();
+            for (String key : List.of("string", "list", "hash", "set", "zset", "stream")) {
+                for (String form : List.of("", "*", "K", "K f", "K 0 -1", "K - +", "1 K", "app:list K", "2 app:none K",
+                        "STREAMS K 0", "app:list BY nosort GET *", "return{redis.call('get','K')} 0")) {
+                    requests.writeBytes(RawClient.frame((command + " " + form.replace("K", key)).strip().split(" ", -1)));
+                }
+            }
+            requests.writeBytes(RawClient.frame("QUIT"));
+            app.send(requests.toByteArray());
+            return new String(app.socket().getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    @Test
+    void requirepass_beside_an_aclfile_without_a_password_is_reported() throws Exception {
+        Path users = Files.writeString(directory.resolve("users.txt"), "user app on >pw ~app:* +@all\n");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeUsers.class);
+        logger.addAppender(log);
+        try {
+            LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString()).stop();
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).anyMatch(event -> event.getMessage().startsWith("requirepass has no effect"));
     }
 
     @Test

@@ -21,15 +21,16 @@ public final class Ports {
     /** Below those that the system gives to outgoing connections: {@code balsa up} takes others in their place. */
     private static final int FROM = 10_000;
     private static final int TO = 32_000;
+    private static final int RAFT_PORT_DISTANCE = 10_000;
 
     private static final Set<Integer> GIVEN = new HashSet<>();
     private static final List<Socket> SOCKETS = new ArrayList<>();
 
     private Ports() {}
 
-    /** One that was not given before. */
+    /** Returns a new port, and reserves the default Raft port of a server that listens on it. */
     public static int free() {
-        return free(0);
+        return free(0, RAFT_PORT_DISTANCE);
     }
 
     /** One so that all that lie so far from it are free, and given with it. */

@@ -8,6 +8,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 
 @AnalyzeClasses(packages = "dev.balsa.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
@@ -43,6 +46,12 @@ final class ArchitectureTest {
     static final ArchRule members_use_the_words_of_replication =
             noMembers().that().areDeclaredInClassesThat().resideInAPackage("dev.balsa.raft").should().haveNameMatching(
                     FOREIGN_WORDS);
+
+    @ArchTest
+    static final ArchRule new_directories_are_synced = noClasses()
+            .that().resideOutsideOfPackage("..raft.memory..").and().doNotHaveSimpleName("DiskSync")
+            .should().callMethod(Files.class, "createDirectories", Path.class, FileAttribute[].class)
+            .because("DiskSync.createDirectories also syncs each directory that gains an entry");
 
     @ArchTest
     static final ArchRule packages_have_no_cycles =

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   passes-loans   HeldBack, CommandSlots: nobody waits for keys that are lent
  *   returns-early  BorrowedKeys: the keys are given back before the command has run
  *   resumes-blind  Senders: a new leader says that no write of a lost link has run
+ *   drops-changes  GroupEffects: writes are missing in the change stream
  * </pre>
  */
 public final class PlantedBug {
@@ -44,7 +45,7 @@ public final class PlantedBug {
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
-            "passes-loans", "returns-early", "resumes-blind", NO_FSYNC);
+            "passes-loans", "returns-early", "resumes-blind", "drops-changes", NO_FSYNC);
     private static final ClassDesc WRONG = WrongTurns.class.describeConstable().orElseThrow();
     private static final ClassDesc TRIPWIRE = Tripwire.class.describeConstable().orElseThrow();
     private static final ClassDesc REQUEST = ClassDesc.of("dev.balsa.proxy.backend.Request");
@@ -127,6 +128,7 @@ public final class PlantedBug {
                     .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "giveBack",
                             MethodTypeDesc.ofDescriptor("([B)V")));
             case "resumes-blind dev/balsa/node/engine/shared/Senders$Generation" -> first("tell", CodeBuilder::return_);
+            case "drops-changes dev/balsa/node/mirror/GroupEffects" -> always("takes", 0);
             default -> null;
         };
     }

@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
             "  passes-loans   nobody waits for keys that are lent",
             "  returns-early  keys are given back before their command has run",
             "  resumes-blind  a new leader says that no write of a lost link has run",
+            "  drops-changes  writes are missing in the change stream; needs --backup-points",
             "  no-fsync       nodes answer before their disks have what they say; needs the fault power-all",
             "",
             "Examples:",
@@ -57,6 +58,7 @@ import picocli.CommandLine.Spec;
             "  balsa chaos --time 1h --out /tmp/hour                     an hour",
             "  balsa chaos --nodes 3 --workload bank --faults kill-leader,partition",
             "  balsa chaos --nodes 3 --time 1h --workload commands,scripts,large --faults disk",
+            "  balsa chaos --nodes 3 --time 20m --backup-points 10",
             "  balsa chaos --journey --nodes 3 --groups 3 --time 15m --workload register,append,queue,bank-groups",
             "  balsa chaos --workload register --faults pause --bug stale-reads",
             "  balsa chaos --workload set,register --faults power-all --bug no-fsync"
@@ -96,6 +98,11 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--every-fault",
             description = "Continue past --time until each fault has been injected, and fail if one was not.")
     private boolean everyFault;
+
+    @Option(names = "--backup-points", defaultValue = "0", paramLabel = "N",
+            description = "Turn continuous backup on, and compare restores at N recovery points with the cluster. "
+                    + "Clients pause for a few seconds at each point.")
+    private int backupPoints;
 
     @Option(names = "--journey",
             description = "Instead of --faults: the cluster is upgraded, gets two nodes more and twice the groups, "
@@ -209,10 +216,14 @@ public final class ChaosCommand implements Callable<Integer> {
                 throw new IllegalArgumentException("--nodes is 1 to 9, --groups 1 to 16, --clients and --rate are at "
                         + "least 1");
             }
+            if (backupPoints < 0 || backupPoints > 0 && (journey || !hosts.isEmpty())) {
+                throw new IllegalArgumentException("--backup-points needs a positive number, and cannot be combined "
+                        + "with --journey or --hosts");
+            }
             String date = LocalDateTime.now(ZoneId.systemDefault())
                     .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
-            return new Plan(nodes, groups, seconds(), names, chosen, everyFault, clients, rate, mebibytesMax,
-                    seed == null ? System.nanoTime() & 0xffffffffL : seed, bug,
+            return new Plan(nodes, groups, seconds(), names, chosen, everyFault, backupPoints, clients, rate,
+                    mebibytesMax, seed == null ? System.nanoTime() & 0xffffffffL : seed, bug,
                     out == null ? Path.of("chaos-" + date) : out, directives, travel(), given());
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -271,6 +282,7 @@ public final class ChaosCommand implements Callable<Integer> {
             text.append('\n').append(incident.title()).append(": ")
                     .append(incident.evidence().replace("\n", "\n    "));
         }
+        result.recoveryPoints().forEach(point -> text.append('\n').append(point));
         text.append("\nFaults injected: ").append(result.injected());
         if (!result.notInjected().isEmpty()) {
             text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
@@ -287,6 +299,9 @@ public final class ChaosCommand implements Callable<Integer> {
                 .append(",\"digests\":").append(quoted(result.digests())).append(",\"incidents\":[")
                 .append(String.join(",", result.incidents().stream()
                         .map(incident -> quoted(incident.title() + ": " + incident.evidence())).toList()))
+                .append("],\"recovery_points\":[").append(String.join(",", result.recoveryPoints().stream()
+                        .map(point -> "{\"time\":\"" + point.time() + "\",\"problem\":" + quoted(point.problem()) + "}")
+                        .toList()))
                 .append("],\"workloads\":[");
         String separator = "";
         for (Result.Part part : result.parts()) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,15 @@ final class Clients {
     private final TestCluster cluster;
     private final Plan plan;
     private final Recorder recorder;
+    private final Lock gate;
     private final Random random;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReferenceArray<@Nullable Client> connections;
     private volatile boolean stop;
 
-    Clients(Workloads.Row kind, Workloads.Limits limits, TestCluster cluster, Plan plan, Recorder recorder) {
+    /** @param gate a shared lock, held during each operation */
+    Clients(Workloads.Row kind, Workloads.Limits limits, TestCluster cluster, Plan plan, Recorder recorder, Lock gate) {
+        this.gate = gate;
         this.kind = kind;
         this.workload = kind.make(limits);
         this.cluster = cluster;
@@ -120,9 +124,7 @@ final class Clients {
                 connections.set(number, client);
             }
             if (client != null) {
-                Operation operation = next(number);
-                recorder.invoke(process, operation.f(), operation.argument());
-                Outcome outcome = run(client, operation, process);
+                Outcome outcome = runNext(client, number, process);
                 if (outcome == Outcome.UNKNOWN) {
                     process += plan.clients();
                 }
@@ -146,6 +148,17 @@ final class Clients {
         /** It failed, and the connection is of no use any more. */
         BROKEN,
         UNKNOWN
+    }
+
+    private Outcome runNext(Client client, int number, int process) {
+        gate.lock();
+        try {
+            Operation operation = next(number);
+            recorder.invoke(process, operation.f(), operation.argument());
+            return run(client, operation, process);
+        } finally {
+            gate.unlock();
+        }
     }
 
     private Outcome run(Client client, Operation operation, int process) {

@@ -30,6 +30,7 @@ final class Nemesis implements Runnable, Journey.Stage {
     private final Arena arena;
     private final List<Fault> faults;
     private final Coverage coverage;
+    private final BackupCheck backups;
     private final List<Recorder> recorders;
     private final Random random;
     private final Consumer<String> progress;
@@ -38,8 +39,9 @@ final class Nemesis implements Runnable, Journey.Stage {
     private final Calm calm = new Calm(Instant.now());
     private boolean stop;
 
-    Nemesis(Arena arena, List<Fault> faults, Coverage coverage, List<Recorder> recorders, long seed,
-            Consumer<String> progress) {
+    Nemesis(Arena arena, List<Fault> faults, Coverage coverage, BackupCheck backups, List<Recorder> recorders,
+            long seed, Consumer<String> progress) {
+        this.backups = backups;
         this.arena = arena;
         this.faults = List.copyOf(faults);
         this.coverage = coverage;
@@ -72,7 +74,11 @@ final class Nemesis implements Runnable, Journey.Stage {
         List<Fault> bag = new ArrayList<>();
         long lastCalm = System.nanoTime();
         try {
-            while (!faults.isEmpty() && rest(calmMillis())) {
+            while (rest(calmMillis())) {
+                backups.captureIfDue();
+                if (faults.isEmpty()) {
+                    continue;
+                }
                 List<Fault> pending = coverage.pending();
                 if (pending.isEmpty() && System.nanoTime() - lastCalm > CALM_EVERY_NANOS) {
                     progress.accept("nothing, for " + LONG_CALM_MILLIS / 1_000 + " s");

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param seconds how long clients work while things break
  * @param workloads by name
  * @param everyFault whether the run continues past {@code seconds} until each fault has been injected
+ * @param backupPoints how many recovery points of a continuous backup are checked; 0 = no backup
  * @param clients of each workload
  * @param rate operations a second of each client, at most
  * @param mebibytesMax how large the values of the workload {@code large} are at most
@@ -30,6 +31,7 @@ public record Plan(
         List<String> workloads,
         List<Fault> faults,
         boolean everyFault,
+        int backupPoints,
         int clients,
         int rate,
         int mebibytesMax,
@@ -85,7 +87,8 @@ public record Plan(
                 + " --time " + seconds + "s --workload " + String.join(",", workloads)
                 + (travel != null ? travel.options() : " --faults " + (faults.isEmpty() ? "none"
                         : String.join(",", faults.stream().map(Fault::name).toList())))
-                + (everyFault ? " --every-fault" : "") + " --clients " + clients + " --rate " + rate
+                + (everyFault ? " --every-fault" : "") + (backupPoints == 0 ? "" : " --backup-points " + backupPoints)
+                + " --clients " + clients + " --rate " + rate
                 + (workloads.contains("large") ? " --value-max " + mebibytesMax : "")
                 + (bug.isEmpty() ? "" : " --bug " + bug)
                 + String.join("", directives.stream().map(line -> " --set '" + line + "'").toList())

@@ -33,6 +33,10 @@ final class ReportPage {
             page.append("<h3").append(incident.excused() ? ">" : " class=\"INVALID\">").append(incident.title())
                     .append("</h3><pre>").append(Timeline.escape(incident.evidence())).append("</pre>\n");
         }
+        for (Result.RecoveryPoint point : result.recoveryPoints()) {
+            page.append(point.problem().isEmpty() ? "<p>" : "<p class=\"INVALID\">")
+                    .append(Timeline.escape(point.toString())).append("</p>\n");
+        }
         for (String trouble : result.troubles()) {
             page.append("<p>Could not be done: ").append(Timeline.escape(trouble)).append("</p>\n");
         }

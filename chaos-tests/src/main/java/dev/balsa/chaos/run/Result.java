@@ -4,8 +4,11 @@ import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.nemesis.Fault;
+import dev.balsa.node.takeover.ContentDigest;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,14 +19,30 @@ import java.util.TreeMap;
  * @param incidents what nobody did
  * @param troubles faults that could not be done
  * @param injected how often each fault hit a target
+ * @param recoveryPoints the results of the backup check
  */
 public record Result(Plan plan, List<Part> parts, String digests, List<Incident> incidents, List<String> troubles,
-        Map<String, Integer> injected) {
+        Map<String, Integer> injected, List<RecoveryPoint> recoveryPoints) {
     /** One workload of it. */
     public record Part(String workload, String promise, History history, Verdict verdict, Verdict service,
             Availability.Figures figures) {}
 
+    /**
+     * A restore that was compared with the cluster.
+     *
+     * @param digest of the cluster at that time
+     * @param problem empty if the restored data is equal
+     */
+    public record RecoveryPoint(Instant time, ContentDigest digest, String problem) {
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "Recovery point %s, %d keys, digest %016x: %s", time, digest.keys(),
+                    digest.high(), problem.isEmpty() ? "the restore is equal" : problem);
+        }
+    }
+
     public Result {
+        recoveryPoints = List.copyOf(recoveryPoints);
         parts = List.copyOf(parts);
         incidents = List.copyOf(incidents);
         troubles = List.copyOf(troubles);
@@ -39,12 +58,17 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
     public boolean good() {
         return digests.isEmpty() && (plan.travel() == null || troubles.isEmpty())
                 && (!plan.everyFault() || notInjected().isEmpty())
+                && recoveryPoints.size() == plan.backupPoints() && !backupDiffers()
                 && incidents.stream().allMatch(Incident::excused)
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }
 
     /** Whether a checker of data found an anomaly. */
     public boolean caught() {
-        return parts.stream().anyMatch(part -> part.verdict.outcome() == Verdict.Outcome.INVALID);
+        return backupDiffers() || parts.stream().anyMatch(part -> part.verdict.outcome() == Verdict.Outcome.INVALID);
+    }
+
+    private boolean backupDiffers() {
+        return recoveryPoints.stream().anyMatch(point -> !point.problem().isEmpty());
     }
 }

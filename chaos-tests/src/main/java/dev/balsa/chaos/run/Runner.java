@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +121,7 @@ public final class Runner {
         List<String> lines = new ArrayList<>();
         Workloads.Limits limits = new Workloads.Limits(SLACK_MILLIS, plan.mebibytesMax());
         plan.workloads().forEach(name -> lines.addAll(Workloads.named(name).make(limits).directives()));
+        lines.addAll(BackupCheck.directives(plan));
         lines.addAll(plan.directives());
         if (plan.bug().equals(PlantedBug.NO_FSYNC)) {
             lines.add("appendfsync no");
@@ -200,8 +203,10 @@ public final class Runner {
         List<Clients> all = new ArrayList<>();
         Workloads.Limits limits =
                 new Workloads.Limits(clocks == null ? SLACK_MILLIS : NO_TIME_MILLIS, plan.mebibytesMax());
+        ReadWriteLock gate = new ReentrantReadWriteLock(true);
         for (String name : plan.workloads()) {
-            all.add(new Clients(Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime)));
+            all.add(new Clients(Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime),
+                    gate.readLock()));
         }
         Arena arena = new Arena(cluster, network, disks, clocks, connections(all), tripwires());
         List<Fault> possible = possible(arena);
@@ -209,15 +214,17 @@ public final class Runner {
             clients.first();
         }
         Coverage coverage = new Coverage(plan.everyFault() ? possible : List.of());
-        Nemesis nemesis = new Nemesis(arena, possible, coverage, all.stream().map(Clients::recorder).toList(),
-                plan.seed(), progress);
+        BackupCheck backups = new BackupCheck(plan, arena, gate.writeLock(), progress);
+        Nemesis nemesis = new Nemesis(arena, possible, coverage, backups,
+                all.stream().map(Clients::recorder).toList(), plan.seed(), progress);
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
         Thread breaking = Thread.ofPlatform().daemon().name("nemesis")
                 .start(plan.travel() == null ? nemesis : () -> nemesis.travel(plan.groups(), plan.seconds()));
         Pressure pressure = new Pressure();
         work(all, pressure, second -> plan.travel() != null ? breaking.isAlive()
-                : second <= plan.seconds() || breaking.isAlive() && !coverage.pending().isEmpty());
+                : second <= plan.seconds() || breaking.isAlive() && (backups.isPending()
+                        || !coverage.pending().isEmpty()));
         nemesis.stop();
         breaking.join();
         cluster.startAll();
@@ -235,7 +242,7 @@ public final class Runner {
         if (clocks == null && plan.given() == null) {
             incidents.addAll(Incident.leaders(cluster, nemesis.calm(), pressure));
         }
-        return judge(all, digests, incidents, nemesis.troubles(), coverage.injected());
+        return judge(all, digests, incidents, nemesis.troubles(), coverage.injected(), backups.verify());
     }
 
     private static Arena.Connections connections(List<Clients> all) {
@@ -298,7 +305,7 @@ public final class Runner {
     }
 
     private Result judge(List<Clients> all, String digests, List<Incident> incidents, List<String> troubles,
-            Map<String, Integer> injected) throws IOException {
+            Map<String, Integer> injected, List<Result.RecoveryPoint> recoveryPoints) throws IOException {
         List<Result.Part> parts = new ArrayList<>();
         for (Clients clients : all) {
             History history = clients.recorder().history();
@@ -310,7 +317,7 @@ public final class Runner {
             parts.add(new Result.Part(clients.kind().name(), clients.kind().promise(), history, verdict,
                     availability.check(history), Availability.figures(history)));
         }
-        Result result = new Result(plan, parts, digests, incidents, troubles, injected);
+        Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints);
         Files.writeString(plan.out().resolve("report.html"), ReportPage.of(result));
         return result;
     }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds where a log must end: after the last recovery point up to a time, or before a command. Single use. */
 final class CutSearch {
+    static final long END_OF_LOG = Long.MAX_VALUE;
+
     /** The parts of one command in several groups are at most this many recovery points apart. */
     private static final int POINTS_APART_MAX = 1;
 
@@ -63,19 +65,27 @@ final class CutSearch {
             long millis = Mark.millis(command);
             if (millis != Mark.NONE) {
                 points.put(at, millis);
-                if (millis > untilMillis) {
+                if (millis > untilMillis && !before.isEmpty()) {
                     break;
                 }
                 last = millis;
             }
-            if (before.isEmpty() && millis != Mark.NONE && behind >= first) {
+            if (before.isEmpty() && millis != Mark.NONE && behind >= first && isCloser(millis)) {
                 found = new Cut(behind, last, points.size());
+                if (millis == untilMillis) {
+                    break;
+                }
             } else if (!before.isEmpty() && behind >= first) {
                 match(command, transaction < 0 ? at : transaction, last);
             }
             transaction = command.is(0, "EXEC") ? -1 : transaction;
         }
         return deletions.isEmpty() ? found : firstPartOfDeletion();
+    }
+
+    /** The times of recovery points come from a wall clock, which may have been set back. */
+    private boolean isCloser(long millis) {
+        return untilMillis == END_OF_LOG || millis <= untilMillis && (found == null || millis >= found.millis());
     }
 
     private void match(Args command, long offset, long millis) {

@@ -72,7 +72,9 @@ public final class LogIndex {
         Route best = own.isEmpty() ? Route.EMPTY : new Route(own, null, own.getLast().piece().moment());
         for (LogJoint joint : joints.getOrDefault(stream, List.of())) {
             Route next = joint.place() < start || joint.place() > end ? Route.EMPTY : route(joint);
-            if (next.end().isAfter(best.end())) {
+            // The clocks of two nodes may disagree, but a log that extends another one is always later.
+            boolean extendsOwn = best.next() == null && joint.place() == end && !next.end().equals(Instant.MIN);
+            if (extendsOwn || next.end().isAfter(best.end())) {
                 best = new Route(own.stream().filter(part -> part.from() < joint.place())
                         .map(part -> new Part(part.piece(), part.from(), Math.min(part.to(), joint.place())))
                         .toList(), next, next.end());

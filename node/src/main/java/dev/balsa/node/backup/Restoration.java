@@ -16,13 +16,16 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the state of a moment into a directory, as files that a Redis loads. Single use. */
 public final class Restoration {
-    private static final long ALL = Long.MAX_VALUE;
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Archive archive;
@@ -105,8 +108,10 @@ public final class Restoration {
     private @Nullable Result cut(Backup base, List<LogIndex.Part> log, Instant until, String before)
             throws IOException {
         Path changes = fetch(base, Backup.CHANGES, base.changes());
-        List<LogIndex.Part> fetched = append(changes, log, until);
-        CutSearch search = new CutSearch(until.equals(Instant.MAX) ? ALL : until.toEpochMilli(), before);
+        List<LogIndex.Part> fetched = log.subList(0, segmentsNeeded(log, until));
+        append(changes, fetched);
+        CutSearch search = new CutSearch(until.equals(Instant.MAX) ? CutSearch.END_OF_LOG : until.toEpochMilli(),
+                before);
         CutSearch.Cut cut;
         try (FileChannel channel = FileChannel.open(changes, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             cut = search.run(new AofReader(changes, channel, 0), base.to() - base.from());
@@ -126,22 +131,28 @@ public final class Restoration {
                 base.revision() < Backup.REVISION ? new EntryTimes(search.points()) : null, problems);
     }
 
-    /** Appends the segments up to the first one that ends after {@code until}, and returns them. */
-    private List<LogIndex.Part> append(Path changes, List<LogIndex.Part> log, Instant until) throws IOException {
-        List<LogIndex.Part> appended = new ArrayList<>();
+    /**
+     * Counts the segments that may contain the closest recovery point: up to the one that ends first after
+     * {@code until}, and up to the successor of the one that ends last before it. They differ after a clock was wrong.
+     */
+    private static int segmentsNeeded(List<LogIndex.Part> log, Instant until) {
+        Comparator<Integer> byEnd = Comparator.comparing(i -> log.get(i).piece().moment());
+        Map<Boolean, List<Integer>> endsLater = IntStream.range(0, log.size()).filter(i -> log.get(i).isWhole()).boxed()
+                .collect(Collectors.partitioningBy(i -> log.get(i).piece().moment().isAfter(until)));
+        int firstAfter = endsLater.getOrDefault(true, List.of()).stream().min(byEnd).orElse(log.size());
+        int lastBefore = endsLater.getOrDefault(false, List.of()).stream().max(byEnd).orElse(-1);
+        return Math.min(log.size(), Math.max(firstAfter, lastBefore + 1) + 1);
+    }
+
+    private void append(Path changes, List<LogIndex.Part> log) throws IOException {
         try (OutputStream into = Files.newOutputStream(changes, StandardOpenOption.APPEND)) {
             for (LogIndex.Part part : log) {
                 try (InputStream from = archive.store().open(part.piece().name())) {
                     from.skipNBytes(part.from() - part.piece().from());
                     copy(from, into, part.to() - part.from());
                 }
-                appended.add(part);
-                if (part.isWhole() && part.piece().moment().isAfter(until)) {
-                    break;
-                }
             }
         }
-        return appended;
     }
 
     private @Nullable List<String> users(Backup base, Instant moment) throws IOException {

@@ -23,9 +23,12 @@ import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A 128-bit digest of what clients can see of keys, however they are kept and in whatever order the members of a set
@@ -54,15 +57,11 @@ public record ContentDigest(long high, long low, long keys) {
         snapshot.scripts().libraries().forEach((_, code) -> add(functions, bytes(code)));
         long[][] sums = new long[parts.size()][3];
         snapshot.forEach((database, entry) -> {
-            byte[] key = new byte[entry.keyLength()];
-            MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+            byte[] key = key(entry);
             int slot = Slots.slot(key, 0, key.length);
             for (int i = 0; i < sums.length; i++) {
                 if (parts.get(i).get(slot)) {
-                    long deadline = exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis());
-                    long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
-                    state = fold(fold(state ^ deadline, P2) ^ bytes(key), P1);
-                    add(sums[i], fold(state ^ new Value(entry, exact, snapshot.logMillis()).hash(), P0));
+                    add(sums[i], hash(database, key, entry, exact, snapshot.logMillis()));
                     sums[i][2]++;
                 }
             }
@@ -72,6 +71,35 @@ public record ContentDigest(long high, long low, long keys) {
             digests.add(new ContentDigest(sum[0] + functions[0], sum[1] + functions[1], sum[2]));
         }
         return digests;
+    }
+
+    /** Returns the digest of each key as {@code "db 0 name"} and of each library; reads the view to its end. */
+    static Map<String, ContentDigest> byKey(Snapshot snapshot) {
+        Map<String, ContentDigest> digests = new HashMap<>();
+        snapshot.scripts().libraries().forEach((name, code) -> digests.put("library " + name, of(bytes(code), 0)));
+        snapshot.forEach((database, entry) -> {
+            byte[] key = key(entry);
+            digests.put("db " + database + " " + new String(key, StandardCharsets.ISO_8859_1),
+                    of(hash(database, key, entry, true, snapshot.logMillis()), 1));
+        });
+        return digests;
+    }
+
+    private static ContentDigest of(long hash, int keys) {
+        long[] sum = new long[2];
+        add(sum, hash);
+        return new ContentDigest(sum[0], sum[1], keys);
+    }
+
+    private static byte[] key(EntryView entry) {
+        return entry.segment().asSlice(entry.keyOffset(), entry.keyLength()).toArray(ValueLayout.JAVA_BYTE);
+    }
+
+    private static long hash(int database, byte[] key, EntryView entry, boolean exact, long now) {
+        long deadline = exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis());
+        long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
+        state = fold(fold(state ^ deadline, P2) ^ bytes(key), P1);
+        return fold(state ^ new Value(entry, exact, now).hash(), P0);
     }
 
     /** That of both together, which have no key in common. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -160,6 +161,11 @@ public final class Staging implements AutoCloseable {
      */
     public List<ContentDigest> contents(List<BitSet> slots, boolean exact) {
         return ContentDigest.of(view, slots, exact);
+    }
+
+    /** Returns the digest of each key and each function library, by name. Instead of {@link #forEach}. */
+    public Map<String, ContentDigest> contentsByKey() {
+        return ContentDigest.byKey(view);
     }
 
     /** Writes all keys as a file that Redis loads. Instead of {@link #forEach}. */

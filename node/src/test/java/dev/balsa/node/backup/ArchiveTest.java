@@ -93,6 +93,13 @@ class ArchiveTest {
     }
 
     @Test
+    void the_log_continues_after_a_node_whose_clock_was_ahead() {
+        LogIndex index = index(Stream.of(piece("a", 0, 10, 3_600), piece("b", 70, 80, 3),
+                new LogJoint("a", 10, Instant.EPOCH, "b", 70).name()));
+        assertThat(index.after(backup(1, "a", 0))).extracting(LogIndex.Part::to).containsExactly(10L, 80L);
+    }
+
+    @Test
     void a_missing_segment_is_found() {
         LogIndex index = index(Stream.of(piece("a", 0, 10, 2), piece("a", 20, 30, 4)));
         assertThat(index.behindGap(backup(1, "a", 0))).isEqualTo(LogPiece.of(piece("a", 20, 30, 4)));

@@ -138,6 +138,18 @@ class RestoreTest {
     }
 
     @Test
+    void recovery_points_of_a_wrong_clock_hide_no_other_point() throws IOException {
+        emptyBackup(Backup.REVISION);
+        for (int second : new int[] {10, 3_600, 20, 5, 30}) {
+            segment(second, "INCR a");
+        }
+        assertThat(restored("--at", "2026-01-01T00:00:15Z")).isEqualTo(Map.of("a", "1"));
+        assertThat(restored("--at", "2026-01-01T00:00:25Z")).isEqualTo(Map.of("a", "3"));
+        assertThat(restored("--at", "2026-01-01T00:00:30Z")).isEqualTo(Map.of("a", "5"));
+        assertThat(restored()).isEqualTo(Map.of("a", "5"));
+    }
+
+    @Test
     void a_refused_command_fails_verify_and_restore() throws IOException {
         emptyBackup(Backup.REVISION);
         segment(1, "SET a text", "INCR a");

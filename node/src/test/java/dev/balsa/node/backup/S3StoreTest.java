@@ -3,17 +3,26 @@ package dev.balsa.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.balsa.node.cli.error.UserError;
+import dev.balsa.proxy.tls.CertificateAuthority;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a bucket may do to a backup. */
 class S3StoreTest {
@@ -94,6 +103,23 @@ class S3StoreTest {
         s3.faults.addAll(List.of("", "", "", "blank"));
         put("a", "01234567");
         assertThat(read("a")).isEqualTo("01234567");
+    }
+
+    @Test
+    void a_private_authority_is_trusted_through_aws_ca_bundle(@TempDir Path directory) throws IOException {
+        CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
+        authority.issue(directory, "s3", List.of("127.0.0.1"));
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(((JdkSslContext) SslContextBuilder
+                .forServer(directory.resolve("s3.crt").toFile(), directory.resolve("s3.key").toFile())
+                .sslProvider(SslProvider.JDK).build()).context()));
+        try (FakeS3 secure = new FakeS3(server)) {
+            store = S3Store.of("s3://bucket/at", Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "dummy",
+                    "AWS_REGION", "us-east-1", "AWS_ENDPOINT_URL", "https://127.0.0.1:" + server.getAddress().getPort(),
+                    "AWS_CA_BUNDLE", Files.writeString(directory.resolve("ca.crt"), authority.certificate()).toString()));
+            put("a", "abc");
+            assertThat(secure.objects).containsOnlyKeys("at/a");
+        }
     }
 
     @Test

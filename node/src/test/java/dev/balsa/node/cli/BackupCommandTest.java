@@ -148,6 +148,35 @@ class BackupCommandTest {
     }
 
     @Test
+    void users_functions_and_the_ttls_of_keys_and_fields_are_restored() throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode from = LocalNode.start(Files.createDirectory(directory.resolve("from")));
+        LocalNode into = LocalNode.start(Files.createDirectory(directory.resolve("to")));
+        try (RespClient source = from.connect(); RespClient target = into.connect()) {
+            long expiry = System.currentTimeMillis() + 900_000;
+            ask(source, "ACL", "SETUSER", "app", "on", ">pw", "~app:*", "+@read");
+            ask(source, "FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('one', function() return 1 end)");
+            ask(source, "SET", "key", "v", "PXAT", "" + expiry);
+            ask(source, "HSETEX", "small", "PXAT", "" + expiry, "FIELDS", "1", "f", "v");
+            ask(source, "HSETEX", "large", "PXAT", "" + expiry, "FIELDS", "2", "f", "v", "g", "v".repeat(3 << 20));
+            assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + from.port())).as(err::toString).isZero();
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port(), "--users"))
+                    .as(err::toString).isZero();
+            assertThat(ask(target, "ACL", "LIST")).isEqualTo(ask(source, "ACL", "LIST")).contains("app");
+            assertThat(target.ask("FCALL", "one", "0")).isEqualTo(source.ask("FCALL", "one", "0"));
+            // The time between the backup and the restore does not count against a TTL.
+            String shifted = ask(target, "PEXPIRETIME", "key").replaceAll("[^0-9]", "");
+            assertThat(Long.parseLong(shifted)).isGreaterThan(expiry);
+            for (String hash : List.of("small", "large")) {
+                assertThat(ask(target, "HPEXPIRETIME", hash, "FIELDS", "1", "f")).as(hash).contains(shifted);
+            }
+        } finally {
+            from.stop();
+            into.stop();
+        }
+    }
+
+    @Test
     void a_node_that_keeps_them_by_itself_tells_of_them_and_writes_one_when_asked() throws Exception {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")));

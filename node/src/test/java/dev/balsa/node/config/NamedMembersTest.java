@@ -36,6 +36,15 @@ final class NamedMembersTest {
     }
 
     @Test
+    void bind_applies_to_the_raft_port_unless_raft_bind_is_set() {
+        String members = "10.0.0.1,10.0.0.2,10.0.0.3";
+        assertThat(load("--cluster-members", members, "--node-name", "10.0.0.2", "--bind", "127.0.0.1", "10.0.0.2")
+                .raftBind()).isEqualTo("10.0.0.2");
+        assertThat(load("--cluster-members", members, "--node-name", "10.0.0.2", "--bind", "10.0.0.2",
+                "--raft-bind", "10.1.0.2").raftBind()).isEqualTo("10.1.0.2");
+    }
+
+    @Test
     void an_id_stays_when_other_members_or_ports_change() {
         NodeConfig other = load("--cluster-members", "balsa-3.balsa, BALSA-1.balsa", "--port", "7000",
                 "--node-name", "balsa-1");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
@@ -116,6 +117,19 @@ class MirrorTest {
             half.ask("AUTH", "none", "p");
             assertThatThrownBy(() -> half.ask("PSYNC", "?", "-1")).hasMessageContaining("NOPERM");
             assertThat(half.ask("GET", "a1").toString()).isNotEmpty();
+        } finally {
+            node.stop();
+        }
+    }
+
+    @Test
+    void the_address_that_a_replica_announces_stays_one_field_of_info() throws Exception {
+        LocalNode node = LocalNode.start(directory);
+        try (RespClient balsa = connect(node.port()); RespClient replica = connect(node.port())) {
+            replica.ask("REPLCONF", "ip-address", "a,port=1\r\nrole:forged");
+            replica.ask("PSYNC", "?", "-1");
+            assertThat(((RespReply.Bulk) balsa.ask("INFO", "replication")).text()).contains("redis_followers:1")
+                    .doesNotContain("\nrole:forged", "a,port=1");
         } finally {
             node.stop();
         }
