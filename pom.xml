@@ -76,6 +76,7 @@
     <surefire.machine/>
     <!-- So many processes share the tests of a module. The chaos tier always has the machine for itself. -->
     <surefire.forks>2</surefire.forks>
+    <surefire.integration.forks>3</surefire.integration.forks>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
     <!-- Test tiers: see docs/testing.md. The profile of another tier turns the unit tier off. -->
@@ -218,6 +219,10 @@
             <argLine>@{argLine} ${surefire.jvm} ${surefire.machine}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${surefire.forks}</forkCount>
+            <systemPropertyVariables>
+              <!-- The architecture rules match names, so they need no classes of the JDK or of libraries. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            </systemPropertyVariables>
             <environmentVariables>
               <!-- The nodes of a test live for seconds, in which the optimising compiler would take most of the machine. -->
               <BALSA_JAVA_OPTS>-XX:TieredStopAtLevel=1</BALSA_JAVA_OPTS>
@@ -274,6 +279,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>integration</groups>
+                  <forkCount>${surefire.integration.forks}</forkCount>
                   <excludedGroups>nightly</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports/integration</reportsDirectory>
                 </configuration>

@@ -19,13 +19,17 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>${project.build.directory}/webjars</directory></resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>library-of-the-console</id>
-            <phase>process-resources</phase>
+            <phase>generate-resources</phase>
             <goals><goal>unpack</goal></goals>
             <configuration>
               <artifactItems>
@@ -36,7 +40,8 @@
                 </artifactItem>
               </artifactItems>
               <includes>**/preact/*/dist/preact.module.js,**/preact/*/LICENSE</includes>
-              <outputDirectory>${project.build.outputDirectory}/console/lib</outputDirectory>
+              <!-- Unpacking into the classes would make the jar look changed, and the dependent modules recompile. -->
+              <outputDirectory>${project.build.directory}/webjars/console/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -219,6 +219,9 @@ public final class Effects implements Witness {
         boolean timed = command.export() == Export.TIMED;
         if (command.export() == Export.WITHOUT_WAITING) {
             Effect.writeServed(out, database, word, args, reply);
+            if (word.equals("XREADGROUP") && reply.length > 0) {
+                DeliveryEffect.write(out, call, RespReply.parse(reply));
+            }
         } else if (command.export() == Export.WITH_ID) {
             Effect.writeAdded(out, database, args, reply);
         } else if (command.export() == Export.FIELDS) {

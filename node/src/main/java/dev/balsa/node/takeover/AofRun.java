@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the commands of an appendonly file against a keyspace. Owned by the thread that owns the keyspace. */
 final class AofRun {
     private static final int SLICE = 1024;
+    private static final int XCLAIM_FIRST_OPTION = 6;
 
     private final Keyspace keyspace;
     private final Consumer<String> odd;
@@ -124,7 +125,8 @@ final class AofRun {
         if (!command.spec().accepts(words.count())) {
             throw in.problem("wrong number of arguments for '" + shown(words) + "'");
         }
-        keyspace.timeOfLoading(times == null ? System.currentTimeMillis() : times.latest(in.offset()));
+        keyspace.timeOfLoading(Math.max(deliveryTime(words),
+                times == null ? System.currentTimeMillis() : times.latest(in.offset())));
         if (times != null && command.spec().doc().group().equals("hash")) {
             List<byte[]> named = IntStream.range(2, words.count()).mapToObj(words::copy).toList();
             keyspace.database(database).hashes().removeExpired(words.copy(1), named, times.earliest(in.offset()));
@@ -140,6 +142,16 @@ final class AofRun {
                     + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1));
         }
         keyspace.reclaim(SLICE);
+    }
+
+    /** XCLAIM replaces a TIME in the future, but the clock of the log's server may have been ahead of this one. */
+    private static long deliveryTime(Args words) {
+        for (int i = XCLAIM_FIRST_OPTION; i + 1 < words.count() && words.is(0, "XCLAIM"); i++) {
+            if (words.is(i, "TIME") && words.text(i + 1).matches("[0-9]{1,15}")) {
+                return Long.parseLong(words.text(i + 1));
+            }
+        }
+        return 0;
     }
 
     private void select(AofReader in, String index) throws IOException {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +41,8 @@ class ChangeStreamTest {
     @Test
     void replaying_the_stream_at_any_later_time_gives_the_same_values_and_expiry_times() throws IOException {
         for (int round = 0; round < ROUNDS; round++) {
-            long start = 1_700_000_000_000L;
+            // The clock of the replay is ahead of the stream or behind it.
+            long start = round % 2 == 0 ? 1_700_000_000_000L : 4_000_000_000_000L;
             try (EngineServer origin = new EngineServer(start); EngineServer copy = new EngineServer(start)) {
                 Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round, false));
                 RedisData.at(file).load(copy.keyspace(), new RedisData.Hearer() {
@@ -55,7 +57,8 @@ class ChangeStreamTest {
                 for (long later : List.of(0L, 3_000L, DAY_MILLIS)) {
                     origin.now(start + REQUESTS + later);
                     copy.now(start + REQUESTS + later);
-                    assertThat(contents(copy)).as("seed %d, round %d", seed, round).isEqualTo(contents(origin));
+                    assertThat(contents(copy, true)).as("seed %d, round %d", seed, round)
+                            .isEqualTo(contents(origin, true));
                 }
             }
         }
@@ -74,7 +77,10 @@ class ChangeStreamTest {
                         RespConnection redis = new RespConnection(server.port())) {
                     await().until(() -> !(redis.call("PING") instanceof Reply.Failure));
                     origin.now(System.currentTimeMillis());
-                    assertThat(contents(redis)).as("seed %d, round %d", seed, round).isEqualTo(contents(origin));
+                    // Redis replaces a delivery time that lies in the future.
+                    boolean past = round % 2 == 0;
+                    assertThat(contents(redis, past)).as("seed %d, round %d", seed, round)
+                            .isEqualTo(contents(origin, past));
                 }
             }
         }
@@ -96,6 +102,8 @@ class ChangeStreamTest {
                         "" + (char) ('b' + i % 7), "1");
                 engine.call("HINCRBY", "hash" + i / 30 % 4, "a", "1");
                 engine.call("XGROUP", "CREATE", "stream" + i / 10 % 4, "" + (char) ('a' + i % 12), "0", "MKSTREAM");
+                engine.call("XREADGROUP", "GROUP", "" + (char) ('a' + i % 12), "c", "COUNT", "2", "STREAMS",
+                        "stream" + i / 10 % 4, i % 70 == 0 ? "0" : ">");
             }
             List<String> request = new ArrayList<>(nextWrite());
             if (sortsAsText && request.getFirst().equalsIgnoreCase("sort")) {
@@ -119,7 +127,7 @@ class ChangeStreamTest {
         }
     }
 
-    private static Map<String, String> contents(Server server) throws IOException {
+    private static Map<String, String> contents(Server server, boolean deliveries) throws IOException {
         Map<String, String> all = new TreeMap<>();
         for (int database = DATABASES - 1; database >= 0; database--) {
             server.call("SELECT", "" + database);
@@ -128,7 +136,8 @@ class ChangeStreamTest {
                 // Redis lists a hash until it looks at the fields and finds them all expired.
                 if (!type.equals("hash") || !texts(server.call("HKEYS", key)).isEmpty()) {
                     all.put(database + " " + key,
-                            server.call("PEXPIRETIME", key).shown() + " " + value(server, key, type));
+                            server.call("PEXPIRETIME", key).shown() + " " + value(server, key, type)
+                                    + (deliveries && type.equals("stream") ? deliveries(server, key) : ""));
                 }
             }
         }
@@ -150,6 +159,19 @@ class ChangeStreamTest {
             text.append(server.call("HPEXPIRETIME", key, "FIELDS", "1", field).shown());
         }
         return text.toString();
+    }
+
+    /** Returns the owner, the delivery time and the delivery count of each pending entry. */
+    private static List<String> deliveries(Server server, String key) throws IOException {
+        Reply groups = field(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"), "groups");
+        return ((Reply.Elements) groups).items().stream().map(group -> field(group, "pending").shown()).toList();
+    }
+
+    private static Reply field(Reply map, String name) {
+        List<Reply> items = ((Reply.Elements) map).items();
+        return items.get(IntStream.range(0, items.size())
+                .filter(i -> items.get(i) instanceof Reply.Bulk bulk && bulk.bytes().equals(name))
+                .findFirst().orElseThrow() + 1);
     }
 
     private static Set<String> texts(Reply list) {
