@@ -303,6 +303,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>chaos</groups>
+                  <excludedGroups>nightly</excludedGroups>
                   <forkCount>1</forkCount>
                   <reportsDirectory>${project.build.directory}/surefire-reports/chaos</reportsDirectory>
                 </configuration>

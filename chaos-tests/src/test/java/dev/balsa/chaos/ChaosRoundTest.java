@@ -13,6 +13,7 @@ import dev.balsa.chaos.run.Result;
 import dev.balsa.chaos.run.Runner;
 import dev.balsa.chaos.workload.Workloads;
 import dev.balsa.testkit.Chaos;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;
 import dev.balsa.testkit.Seed;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosRoundTest {
     private static final long SEED = Seed.of(ChaosRoundTest.class) & 0xffffffffL;
     private static final int SECONDS = Integer.getInteger("balsa.chaos.seconds", 45);
+    private static final int SECONDS_PER_RECOVERY_POINT = 120;
     private static final int BUG_SECONDS = 25;
     private static final int CLOCK_SECONDS = 30;
     private static final int HOSTILE_SECONDS = 30;
@@ -43,7 +45,8 @@ class ChaosRoundTest {
     void all_workloads_hold_through_all_faults() throws Exception {
         Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
         // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
-        assertHoldsThroughEach(light(), Faults.all().stream().filter(fault -> !fault.bendsTime()).toList(), SECONDS);
+        assertHoldsThroughEach(light(), Faults.all().stream().filter(fault -> !fault.bendsTime()).toList(),
+                Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
     }
 
     @Test
@@ -51,7 +54,7 @@ class ChaosRoundTest {
         Prerequisites.require(Clocks.available(), "libfaketime");
         Stream<Fault> clocks = Faults.all().stream().filter(Fault::bendsTime);
         assertHoldsThroughEach(light(), Stream.concat(clocks, Faults.named(List.of("kill-leader")).stream()).toList(),
-                CLOCK_SECONDS);
+                0, CLOCK_SECONDS);
     }
 
     @Test
@@ -66,8 +69,9 @@ class ChaosRoundTest {
         return Workloads.names().stream().filter(name -> !HEAVY.contains(name)).toList();
     }
 
-    private void assertHoldsThroughEach(List<String> workloads, List<Fault> faults, int seconds) throws Exception {
-        Result result = run(workloads, faults, true, seconds, "");
+    private void assertHoldsThroughEach(List<String> workloads, List<Fault> faults, int backupPoints, int seconds)
+            throws Exception {
+        Result result = run(workloads, faults, true, backupPoints, seconds, "");
         System.out.println("faults injected: " + result.injected());
         assertThat(result.injected()).as(result.plan().command())
                 .containsOnlyKeys(faults.stream().map(Fault::name).toList());
@@ -78,6 +82,8 @@ class ChaosRoundTest {
         assertThat(result.parts()).allSatisfy(part -> assertThat(part.verdict().valid())
                 .as("%s, again with %s: %s", part.workload(), result.plan().command(), part.verdict())
                 .isTrue());
+        assertThat(result.recoveryPoints()).as(result.plan().command()).hasSize(result.plan().backupPoints())
+                .allMatch(point -> point.problem().isEmpty());
         assertThat(result.digests()).as(result.plan().command()).isEmpty();
     }
 
@@ -94,14 +100,23 @@ class ChaosRoundTest {
         assertThat(result.caught()).as(result.plan().command()).isTrue();
     }
 
-    private Result run(List<String> workloads, List<Fault> faults, int seconds, String bug) throws Exception {
-        return run(workloads, faults, false, seconds, bug);
+    @Nightly
+    @Test
+    void writes_that_are_missing_in_the_backup_are_caught() throws Exception {
+        Result result = run(List.of("counter"), List.of(), false, 1, BUG_SECONDS, "drops-changes");
+        assertThat(result.recoveryPoints()).singleElement()
+                .satisfies(point -> assertThat(point.problem()).contains("differs", "counter"));
+        assertThat(result.good()).isFalse();
     }
 
-    private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int seconds, String bug)
-            throws Exception {
-        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, 0, 5, 12, 1, SEED, bug, directory,
-                List.of(), null, null);
+    private Result run(List<String> workloads, List<Fault> faults, int seconds, String bug) throws Exception {
+        return run(workloads, faults, false, 0, seconds, bug);
+    }
+
+    private Result run(List<String> workloads, List<Fault> faults, boolean everyFault, int backupPoints, int seconds,
+            String bug) throws Exception {
+        Plan plan = new Plan(3, 2, seconds, workloads, faults, everyFault, backupPoints, 5, 12, 1, SEED, bug,
+                directory, List.of(), null, null);
         System.out.println(plan.command());
         return new Runner(plan, System.out::println).run();
     }

@@ -87,15 +87,17 @@ final class BackupCheck {
         return captures.size() < plan.backupPoints();
     }
 
-    /** Captures the next recovery point if its time has come. No fault may be active. */
-    void captureIfDue() throws InterruptedException {
+    boolean isDue() {
+        return isPending()
+                && System.nanoTime() - startNanos >= plan.seconds() * 1e9 * (captures.size() + 1) / plan.backupPoints();
+    }
+
+    /** Captures the next recovery point. No fault may be active. */
+    void capture() throws InterruptedException {
         int number = captures.size() + 1;
-        if (!isPending() || System.nanoTime() - startNanos < plan.seconds() * 1e9 * number / plan.backupPoints()) {
-            return;
-        }
         clients.lockInterruptibly();
         try {
-            Capture capture = capture(number);
+            Capture capture = captureWithRetries(number);
             progress.accept("recovery point " + number + ": "
                     + (capture.failure().isEmpty() ? capture.point() : capture.failure()));
             captures.add(capture);
@@ -104,7 +106,7 @@ final class BackupCheck {
         }
     }
 
-    private Capture capture(int number) throws InterruptedException {
+    private Capture captureWithRetries(int number) throws InterruptedException {
         Instant deadline = Instant.now().plus(CAPTURE_TIMEOUT);
         while (true) {
             try {

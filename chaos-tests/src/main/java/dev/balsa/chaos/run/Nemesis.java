@@ -26,6 +26,7 @@ final class Nemesis implements Runnable, Journey.Stage {
     /** After so long nothing is broken for a while: what happens then has no excuse. */
     private static final long CALM_EVERY_NANOS = TimeUnit.MINUTES.toNanos(3);
     private static final int LONG_CALM_MILLIS = 30_000;
+    private static final String PAUSED_CLIENTS = "backup-check";
 
     private final Arena arena;
     private final List<Fault> faults;
@@ -75,7 +76,12 @@ final class Nemesis implements Runnable, Journey.Stage {
         long lastCalm = System.nanoTime();
         try {
             while (rest(calmMillis())) {
-                backups.captureIfDue();
+                if (backups.isDue()) {
+                    // A paused subscriber hears its messages late.
+                    note(PAUSED_CLIENTS, "begins");
+                    backups.capture();
+                    note("heal-" + PAUSED_CLIENTS, "done");
+                }
                 if (faults.isEmpty()) {
                     continue;
                 }

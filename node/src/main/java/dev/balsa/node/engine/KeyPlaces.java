@@ -227,7 +227,12 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     private void removeExpired(int ref) {
         if (!keyspace.slots().hides(slot)) {
-            keyspace.listener().expired(index, blobs.key(at(ref)));
+            long own = blobs.hasFieldDeadlines(at(ref)) ? blobs.ownDeadline(at(ref)) : blobs.deadline(at(ref));
+            if (own == 0 || own > keyspace.logMillis()) {
+                keyspace.listener().lastFieldsExpired(index, blobs.key(at(ref)));
+            } else {
+                keyspace.listener().expired(index, blobs.key(at(ref)));
+            }
         }
         housekeeping = true;
         removeLocated(ref, true);

@@ -13,6 +13,11 @@ public interface KeyspaceListener {
     /** Fields of a hash expired and were removed. The hash has other fields. */
     default void fieldsExpired(int database, byte[] key, List<byte[]> fields) {}
 
+    /** All fields of a hash expired, and the key was removed with them. */
+    default void lastFieldsExpired(int database, byte[] key) {
+        expired(database, key);
+    }
+
     /** The key was removed because memory was full. */
     default void evicted(int database, byte[] key) {}
 

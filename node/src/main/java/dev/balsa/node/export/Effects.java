@@ -238,7 +238,8 @@ public final class Effects implements Witness {
             if (changed) {
                 Effect.write(out, database, word, args, call.db());
             }
-        } else {
+        } else if (existed || !word.equals("GETEX")) {
+            // GETEX of a missing key changes nothing, and has not even parsed its time.
             long deadline = timed ? TimedCommand.deadline(word, args, now) : TimedCommand.NONE;
             if (deadline != TimedCommand.NONE && deadline <= now) {
                 // The command deleted its key, or its condition did not hold.

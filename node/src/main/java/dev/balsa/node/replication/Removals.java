@@ -38,23 +38,23 @@ public final class Removals implements KeyspaceListener {
     @Override
     public void expired(int database, byte[] key) {
         expiredKeys++;
-        if (answers && events.wanted()) {
-            events.event('x', "expired", database, key);
-        }
-        if (answers && events.changesWanted()) {
-            events.changed(List.of(key), 0);
-        }
+        announce('x', "expired", database, key);
+        invalidate(key);
+        tell(database, key);
+    }
+
+    @Override
+    public void lastFieldsExpired(int database, byte[] key) {
+        announce('h', "hexpired", database, key);
+        announce('g', "del", database, key);
+        invalidate(key);
         tell(database, key);
     }
 
     @Override
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
-        if (answers && events.wanted()) {
-            events.event('h', "hexpired", database, key);
-        }
-        if (answers && events.changesWanted()) {
-            events.changed(List.of(key), 0);
-        }
+        announce('h', "hexpired", database, key);
+        invalidate(key);
         if (onlooker != null) {
             onlooker.fieldsExpired(database, key, fields);
         }
@@ -63,10 +63,20 @@ public final class Removals implements KeyspaceListener {
     @Override
     public void evicted(int database, byte[] key) {
         evictedKeys++;
-        if (answers && events.wanted()) {
-            events.event('e', "evicted", database, key);
-        }
+        announce('e', "evicted", database, key);
         tell(database, key);
+    }
+
+    private void announce(char type, String event, int database, byte[] key) {
+        if (answers && events.wanted()) {
+            events.event(type, event, database, key);
+        }
+    }
+
+    private void invalidate(byte[] key) {
+        if (answers && events.changesWanted()) {
+            events.changed(List.of(key), 0);
+        }
     }
 
     private void tell(int database, byte[] key) {

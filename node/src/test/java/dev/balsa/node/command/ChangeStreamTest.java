@@ -31,6 +31,7 @@ class ChangeStreamTest {
     private static final int DATABASES = 16;
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
+    private static final List<String> ODD_WORDS = List.of("soon", "", "-1", "0", "01-1", "1.5", "9223372036854775807");
 
     private final long seed = Seed.of(ChangeStreamTest.class);
     private final RandomRequests requests = new RandomRequests(seed);
@@ -106,6 +107,10 @@ class ChangeStreamTest {
                         "stream" + i / 10 % 4, i % 70 == 0 ? "0" : ">");
             }
             List<String> request = new ArrayList<>(nextWrite());
+            if (!sortsAsText && i % 5 == 0 && request.size() > 2) {
+                // A command may succeed without having parsed all its arguments.
+                request.set(2 + i / 5 % (request.size() - 2), ODD_WORDS.get(i / 5 % ODD_WORDS.size()));
+            }
             if (sortsAsText && request.getFirst().equalsIgnoreCase("sort")) {
                 request.add("ALPHA");
             }

@@ -4,11 +4,14 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +37,8 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     private final Path temporary;
     private final RaftOptions options;
     private volatile @Nullable SnapshotDownload download;
+    private volatile @Nullable Endpoint address;
+    private volatile @Nullable SnapshotThrottle throttle;
 
     DurableSnapshots(String path, RaftOptions options) {
         super(path, null, options);
@@ -52,6 +57,25 @@ final class DurableSnapshots extends LocalSnapshotStorage {
             return false;
         }
         return super.init(null);
+    }
+
+    @Override
+    public void setServerAddr(Endpoint newAddress) {
+        super.setServerAddr(newAddress);
+        address = newAddress;
+    }
+
+    @Override
+    public void setSnapshotThrottle(SnapshotThrottle newThrottle) {
+        throttle = newThrottle;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // JRaft expects null if there is no snapshot.
+    public SnapshotReader open() {
+        SnapshotReader local = super.open();
+        Endpoint own = address;
+        return local == null || own == null ? local : new ServedSnapshot(local, own, throttle, options);
     }
 
     @Override

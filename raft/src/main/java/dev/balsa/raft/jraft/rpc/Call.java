@@ -21,6 +21,8 @@ final class Call extends Outgoing {
 
     @Nullable Call later;
     int bucket = -1;
+    /** Whether the call may leave before earlier calls that wait for the socket. */
+    boolean overtakes;
 
     private final Peer peer;
     private final Object what;

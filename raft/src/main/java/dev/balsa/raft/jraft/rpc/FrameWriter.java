@@ -1,6 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -8,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** Packs frames into few buffers and writes them to a channel with one flush. Owned by the channel's loop. */
 final class FrameWriter {
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final int CONGESTED_BYTES = 256 << 10;
 
     private final Channel channel;
     private final CRC32C crc = new CRC32C();
     private @Nullable ByteBuf open;
+    private boolean awaitsDrain;
 
     FrameWriter(Channel channel) {
         this.channel = channel;
@@ -44,6 +47,25 @@ final class FrameWriter {
             hand(buffer);
         }
         channel.flush();
+    }
+
+    /** Whether enough bytes wait for the socket to keep it busy. */
+    boolean isCongested() {
+        return channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable() > CONGESTED_BYTES
+                || !channel.isWritable();
+    }
+
+    /** Runs a task on the loop once the socket has taken all written frames, unless one is waiting for that. */
+    void whenDrained(Runnable task) {
+        if (!awaitsDrain) {
+            awaitsDrain = true;
+            var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> {
+                awaitsDrain = false;
+                if (written.isSuccess()) {
+                    channel.eventLoop().execute(task);
+                }
+            });
+        }
     }
 
     private void hand(ByteBuf buffer) {

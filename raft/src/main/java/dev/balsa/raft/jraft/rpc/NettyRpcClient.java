@@ -40,6 +40,8 @@ public final class NettyRpcClient implements RpcClient {
             .build();
     /** What a synchronous call waits beyond its timeout for the wheel to say so. */
     private static final int GRACE_MILLIS = 1000;
+    /** Entries that wait behind others get this much more time: after a timeout JRaft sends all of them again. */
+    private static final int BACKLOG_BYTES_PER_MILLI = 4 << 10;
 
     private final SpareFollowers spares = new SpareFollowers();
     private volatile LongSupplier committed = () -> 0;
@@ -189,8 +191,10 @@ public final class NettyRpcClient implements RpcClient {
         }
         InvokeCallback answer = callback;
         long gatherNanos = 0;
+        long backlogMillis = 0;
         if (request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
             long last = append.getPrevLogIndex() + append.getEntriesCount();
+            backlogMillis = peer.backlogBytes() / BACKLOG_BYTES_PER_MILLI;
             gatherNanos = spares.gatherNanos(peer, now);
             boolean gathered = gatherNanos > 0;
             answer = (reply, error) -> {
@@ -199,7 +203,9 @@ public final class NettyRpcClient implements RpcClient {
             };
         }
         Call call = new Call(peer, type, type.repliesOnLoop(), answer,
-                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + backlogMillis));
+        call.overtakes = request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0
+                && !append.hasData();
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
     }

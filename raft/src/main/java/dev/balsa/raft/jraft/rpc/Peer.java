@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.util.collection.LongObjectHashMap;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *    └───────────── WAITING ←────────────┘
  * </pre>
  *
- * <p>Requests leave in the order in which they were sent, which is what JRaft's pipelining needs. While a first
+ * <p>Requests leave in the order in which they were sent, which is what JRaft's pipelining needs. Only a heartbeat
+ * overtakes requests that wait for a congested socket, so that a long backlog does not look like a failure. While a first
  * attempt is under way they are kept; in WAITING they fail at once, as they do when too many bytes or replies are
  * outstanding: JRaft takes that as a lost message and repeats what matters.
  */
@@ -73,7 +75,8 @@ final class Peer {
 
     private @Nullable FrameWriter writer;
     private final LongObjectHashMap<Call> pending = new LongObjectHashMap<>();
-    private List<Call> held = new ArrayList<>();
+    /** Calls that wait for the connection, or for room in its socket. */
+    private final ArrayDeque<Call> held = new ArrayDeque<>();
     private long lastCallId;
     private int failures;
     /** What an older version does not take, sent last on this connection and not answered yet. */
@@ -103,6 +106,11 @@ final class Peer {
 
     Lanes lanes() {
         return rpc.lanes();
+    }
+
+    /** Any thread: the bytes of the requests that have not been written yet. */
+    long backlogBytes() {
+        return outbox.waitingBytes();
     }
 
     /** Any thread: connected, and there is room for another request. */
@@ -201,17 +209,26 @@ final class Peer {
             accept(call, out);
         }
         if (out != null) {
-            out.flush();
+            flush(out);
+        }
+    }
+
+    /** Writes the held calls that the socket has room for, and continues when it has more. */
+    private void flush(FrameWriter out) {
+        while (!held.isEmpty() && !out.isCongested()) {
+            write(held.removeFirst(), out);
+        }
+        out.flush();
+        if (!held.isEmpty()) {
+            out.whenDrained(drain);
         }
     }
 
     private void accept(Call call, @Nullable FrameWriter out) {
-        if (out != null) {
-            call.callId = ++lastCallId;
-            pending.put(call.callId, call);
+        if (out != null && (call.overtakes || held.isEmpty() && !out.isCongested())) {
             wheel.add(call);
             write(call, out);
-        } else if (state == State.CONNECTING) {
+        } else if (out != null || state == State.CONNECTING) {
             held.add(call);
             wheel.add(call);
         } else {
@@ -222,6 +239,8 @@ final class Peer {
     }
 
     private void write(Call call, FrameWriter out) {
+        call.callId = ++lastCallId;
+        pending.put(call.callId, call);
         int bytes = call.frameBytes();
         if (bytes > OLD_FRAME_MAX_BYTES) {
             large = call;
@@ -278,14 +297,7 @@ final class Peer {
         state = State.UP;
         rpc.stats().connects.increment();
         LOG.info("raft connection to {} is up", endpoint);
-        List<Call> kept = held;
-        held = new ArrayList<>();
-        for (Call call : kept) {
-            call.callId = ++lastCallId;
-            pending.put(call.callId, call);
-            write(call, out);
-        }
-        out.flush();
+        flush(out);
         rpc.connected(endpoint);
     }
 
@@ -368,7 +380,7 @@ final class Peer {
             outbox.left(call.frameBytes());
             failed.add(call);
         }
-        held = new ArrayList<>();
+        held.clear();
         outstanding.addAndGet(-failed.size());
         failed.forEach(wheel::remove);
         for (Call call : failed) {

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,31 @@ class BackpressureTest {
             }
             await().until(() -> pair.client.checkConnection(pair.endpoint, true));
             assertThat(pair.send(RpcPair.append(1, FRAME), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+        }
+    }
+
+    @Test
+    void a_heartbeat_overtakes_a_backlog_and_the_entries_keep_their_order() throws Exception {
+        int entries = 200;
+        try (RpcPair pair = new RpcPair(RpcConfig.defaults("test").withTimes(CONFIG.times()))) {
+            pair.send(RpcPair.append(0, 1), 30_000).get();
+            CompletableFuture<Void> release = new CompletableFuture<>();
+            List<Long> arrived = new CopyOnWriteArrayList<>();
+            pair.on(AppendEntriesRequest.class, (context, request) -> {
+                release.join();
+                arrived.add(request.getPrevLogIndex());
+                context.sendResponse(RpcPair.reply(0));
+            });
+            List<CompletableFuture<Object>> replies = new ArrayList<>();
+            for (int i = 0; i < entries; i++) {
+                replies.add(pair.send(RpcPair.append(i, FRAME), 30_000));
+            }
+            replies.add(pair.send(RpcPair.append(entries, 0).toBuilder().clearData().build(), 30_000));
+            release.complete(null);
+            CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).get();
+            assertThat(arrived).hasSize(entries + 1);
+            assertThat(arrived.getLast()).isEqualTo(entries - 1);
+            assertThat(arrived.stream().filter(index -> index < entries).toList()).isSorted();
         }
     }
 
