@@ -3,12 +3,16 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Text from users and peers stays text in the log. */
+/** What reaches the log, and in which form. */
 class LogSetupTest {
     @Test
     void neither_a_message_nor_an_exception_can_forge_a_line_or_control_a_terminal() {
@@ -22,5 +26,21 @@ class LogSetupTest {
                 new IllegalStateException(text), new Object[] {text}));
         assertThat(logged).contains("peer x", "IllegalStateException").doesNotContain("\033", "\r");
         assertThat(logged.lines().skip(1)).isNotEmpty().allMatch(line -> line.startsWith("\t"));
+    }
+
+    @Test
+    void a_warning_of_jraft_is_logged_once_for_each_replica_and_window() {
+        AtomicLong nanos = new AtomicLong();
+        LoggerContext context = new LoggerContext();
+        context.addTurboFilter(new RepeatedWarnings(nanos::get));
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
+        logger.addAppender(log);
+        for (int i = 0; i < 100; i++) {
+            logger.warn("Node {} is not in active state, currTerm={}.", "g" + i % 2, i);
+            nanos.addAndGet(RepeatedWarnings.WINDOW_NANOS / 50);
+        }
+        assertThat(log.list).extracting(event -> event.getArgumentArray()[1]).containsExactly(0, 1, 50, 51);
     }
 }
