@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.balsa.raft.jraft.transfer.RemoteFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.balsa.raft.jraft;
+package dev.balsa.raft.jraft.transfer;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * depend on the round-trip time. A failed request is retried; only a lack of progress ends the transfer. Used by one
  * thread.
  */
-final class RemoteFile {
+public final class RemoteFile {
     static final int CHUNK_BYTES = 256 << 10;
     /** 8 MiB in flight carry 400 MB/s at a round-trip time of 20 ms. */
     static final int WINDOW = 32;
@@ -31,25 +31,25 @@ final class RemoteFile {
     private final BooleanSupplier cancelled;
 
     /** The leader. A future fails with {@link TransferException}. */
-    interface Source {
+    public interface Source {
         CompletableFuture<GetFileResponse> get(String file, long offset, int count);
     }
 
     /** Receives the bytes in order. */
-    interface Sink {
+    public interface Sink {
         void write(ByteString bytes) throws IOException;
     }
 
     /** A failure of the leader or the network, as opposed to one of the local disk. */
-    static final class TransferException extends IOException {
+    public static final class TransferException extends IOException {
         private final boolean permanent;
 
-        TransferException(String message) {
+        public TransferException(String message) {
             super(message);
             permanent = true;
         }
 
-        TransferException(Status status) {
+        public TransferException(Status status) {
             super(status.toString());
             // The leader has closed this snapshot, or cannot read it.
             permanent = status.getRaftError() == RaftError.ENOENT || status.getRaftError() == RaftError.EIO;
@@ -58,21 +58,21 @@ final class RemoteFile {
 
     private record Chunk(long offset, int count, CompletableFuture<GetFileResponse> response) {}
 
-    RemoteFile(Source source, Duration stallMax, BooleanSupplier cancelled) {
+    public RemoteFile(Source source, Duration stallMax, BooleanSupplier cancelled) {
         this.source = source;
         this.stallMax = stallMax;
         this.cancelled = cancelled;
     }
 
     /** Reads a small file. */
-    ByteString readAll(String file) throws IOException, InterruptedException {
+    public ByteString readAll(String file) throws IOException, InterruptedException {
         ByteString.Output all = ByteString.newOutput();
         read(file, 0, Long.MAX_VALUE, 1, bytes -> bytes.writeTo(all));
         return all.toByteString();
     }
 
     /** Reads the bytes from {@code from} to {@code length}. */
-    void read(String file, long from, long length, Sink sink) throws IOException, InterruptedException {
+    public void read(String file, long from, long length, Sink sink) throws IOException, InterruptedException {
         read(file, from, length, WINDOW, sink);
     }
 

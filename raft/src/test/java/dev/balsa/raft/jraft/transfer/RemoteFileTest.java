@@ -1,4 +1,4 @@
-package dev.balsa.raft.jraft;
+package dev.balsa.raft.jraft.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

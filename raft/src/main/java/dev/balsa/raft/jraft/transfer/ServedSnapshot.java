@@ -1,4 +1,4 @@
-package dev.balsa.raft.jraft;
+package dev.balsa.raft.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A snapshot whose files followers can download. JRaft's own file reader grows its buffer in steps of 1 KiB, which
  * takes quadratic time in the size of a request; this one reads a request at once. Thread-safe.
  */
-final class ServedSnapshot extends SnapshotReader {
+public final class ServedSnapshot extends SnapshotReader {
     private static final Logger LOG = LoggerFactory.getLogger(ServedSnapshot.class);
 
     private final SnapshotReader local;
@@ -34,7 +34,8 @@ final class ServedSnapshot extends SnapshotReader {
     /** The number under which the files are served; 0 until a follower needs them. */
     private long readerId;
 
-    ServedSnapshot(SnapshotReader local, Endpoint address, @Nullable SnapshotThrottle throttle, RaftOptions options) {
+    public ServedSnapshot(SnapshotReader local, Endpoint address, @Nullable SnapshotThrottle throttle,
+            RaftOptions options) {
         this.local = local;
         this.address = address;
         this.throttle = throttle;

@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.balsa.proxy.task;
+
+import org.jspecify.annotations.NullMarked;

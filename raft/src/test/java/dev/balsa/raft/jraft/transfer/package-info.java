@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.balsa.raft.jraft.transfer;
+
+import org.jspecify.annotations.NullMarked;
