@@ -76,7 +76,6 @@
     <surefire.machine/>
     <!-- So many processes share the tests of a module. The chaos tier always has the machine for itself. -->
     <surefire.forks>2</surefire.forks>
-    <surefire.integration.forks>3</surefire.integration.forks>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
     <!-- Test tiers: see docs/testing.md. The profile of another tier turns the unit tier off. -->
@@ -279,7 +278,6 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>integration</groups>
-                  <forkCount>${surefire.integration.forks}</forkCount>
                   <excludedGroups>nightly</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports/integration</reportsDirectory>
                 </configuration>

@@ -5,8 +5,11 @@
   <artifactId>balsa-raft</artifactId>
   <name>Balsa Raft</name>
   <description>Replication of opaque bytes: groups, proposals, read barriers, snapshots, membership.</description>
-  <!-- These tests mostly wait for election timeouts. -->
-  <properties><surefire.forks>4</surefire.forks></properties>
+  <!-- These tests mostly wait for election timeouts, and end before the optimising compiler pays. -->
+  <properties>
+    <surefire.forks>3</surefire.forks>
+    <surefire.machine>-XX:TieredStopAtLevel=1</surefire.machine>
+  </properties>
   <dependencies>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

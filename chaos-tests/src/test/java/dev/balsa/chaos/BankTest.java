@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
-import dev.balsa.testkit.Chaos;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Ten clients move money between accounts by WATCH, MULTI and EXEC, and the leader is killed. */
-@Chaos
+@Nightly
 class BankTest extends ThreeNodes {
     private static final int CLIENTS = 10;
     private static final int ACCOUNTS = 8;

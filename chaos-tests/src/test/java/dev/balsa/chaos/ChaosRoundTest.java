@@ -57,6 +57,7 @@ class ChaosRoundTest {
                 0, CLOCK_SECONDS);
     }
 
+    @Nightly
     @Test
     void hostile_clients_and_broken_disks_end_no_node() throws Exception {
         Result result = run(HEAVY, Faults.named(List.of("disk", "kill-leader")), HOSTILE_SECONDS, "");

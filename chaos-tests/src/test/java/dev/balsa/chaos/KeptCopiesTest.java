@@ -8,7 +8,7 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.RandomCommands;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A stock redis-server follows three groups, and backups are kept, while every command runs, money moves between the
  * groups, and leaders and the keeper of backups are killed. {@code -Dbalsa.copies.seconds=3600} is an hour of it.
  */
-@Integration
+@Nightly
 class KeptCopiesTest {
     private static final int SECONDS = Integer.getInteger("balsa.copies.seconds", 10);
     private static final int NODES = Integer.getInteger("balsa.copies.nodes", 3);

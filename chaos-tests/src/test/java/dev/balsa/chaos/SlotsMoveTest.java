@@ -8,7 +8,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Slots go from group to group and back, and whoever leads the source or the target dies: while clients write. */
-@Integration
+@Nightly
 class SlotsMoveTest {
     private static final int GROUPS = 2;
 

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and taken, and what waits for the new leader is made good in the seconds after: {@code -Dbalsa.warmup.seconds=60}
  * gives them the time (it ends when a second brings what is asked), {@code -Dbalsa.pushes.min=9800} asks for the rate.
  */
-@Integration
+@Nightly
 class WaitingClientsTest {
     private static final int CLIENTS = Integer.getInteger("balsa.clients", 1_000);
     private static final int PUSHES_PER_SECOND = 10_000;

@@ -108,7 +108,8 @@ class RestrictedUserTest {
             for (String key : List.of("string", "list", "hash", "set", "zset", "stream")) {
                 for (String form : List.of("", "*", "K", "K f", "K 0 -1", "K - +", "1 K", "app:list K", "2 app:none K",
                         "STREAMS K 0", "app:list BY nosort GET *", "return{redis.call('get','K')} 0")) {
-                    requests.writeBytes(RawClient.frame((command + " " + form.replace("K", key)).strip().split(" ", -1)));
+                    String line = command + " " + form.replace("K", key);
+                    requests.writeBytes(RawClient.frame(line.strip().split(" ", -1)));
                 }
             }
             requests.writeBytes(RawClient.frame("QUIT"));

@@ -23,7 +23,8 @@ final class DeliveryEffect {
     static void write(EffectOutput out, Call call, RespReply reply) throws IOException {
         List<RespReply> keysAndEntries = switch (reply) {
             case RespReply.Map(List<RespReply> all) -> all;
-            case RespReply.Array(List<RespReply> pairs) -> pairs.stream().flatMap(pair -> items(pair).stream()).toList();
+            case RespReply.Array(List<RespReply> pairs) ->
+                    pairs.stream().flatMap(pair -> items(pair).stream()).toList();
             default -> List.of();
         };
         int groupAt = groupPosition(call.args());
@@ -67,7 +68,8 @@ final class DeliveryEffect {
             long place = group.pending().find(Long.parseUnsignedLong(id, 0, dash, 10),
                     Long.parseUnsignedLong(id, dash + 1, id.length(), 10));
             if (items(entry).getLast() instanceof RespReply.Array && place != IdMap.NONE
-                    && group.deliveredAt(place) == call.nowMillis() && Arrays.equals(group.owner(place).name(), consumer)) {
+                    && group.deliveredAt(place) == call.nowMillis()
+                    && Arrays.equals(group.owner(place).name(), consumer)) {
                 ids.add(id);
             }
         }

@@ -109,6 +109,7 @@ class S3StoreTest {
     void a_private_authority_is_trusted_through_aws_ca_bundle(@TempDir Path directory) throws IOException {
         CertificateAuthority authority = new CertificateAuthority("test", Duration.ofDays(1));
         authority.issue(directory, "s3", List.of("127.0.0.1"));
+        Path bundle = Files.writeString(directory.resolve("ca.crt"), authority.certificate());
         HttpsServer server = HttpsServer.create();
         server.setHttpsConfigurator(new HttpsConfigurator(((JdkSslContext) SslContextBuilder
                 .forServer(directory.resolve("s3.crt").toFile(), directory.resolve("s3.key").toFile())
@@ -116,7 +117,7 @@ class S3StoreTest {
         try (FakeS3 secure = new FakeS3(server)) {
             store = S3Store.of("s3://bucket/at", Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "dummy",
                     "AWS_REGION", "us-east-1", "AWS_ENDPOINT_URL", "https://127.0.0.1:" + server.getAddress().getPort(),
-                    "AWS_CA_BUNDLE", Files.writeString(directory.resolve("ca.crt"), authority.certificate()).toString()));
+                    "AWS_CA_BUNDLE", bundle.toString()));
             put("a", "abc");
             assertThat(secure.objects).containsOnlyKeys("at/a");
         }

@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Requests leave in the order in which they were sent, which is what JRaft's pipelining needs. Only a heartbeat
- * overtakes requests that wait for a congested socket, so that a long backlog does not look like a failure. While a first
- * attempt is under way they are kept; in WAITING they fail at once, as they do when too many bytes or replies are
- * outstanding: JRaft takes that as a lost message and repeats what matters.
+ * overtakes requests that wait for a congested socket, so that a long backlog does not look like a failure. While
+ * a first attempt is under way they are kept; in WAITING they fail at once, as they do when too many bytes or replies
+ * are outstanding: JRaft takes that as a lost message and repeats what matters.
  */
 final class Peer {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
