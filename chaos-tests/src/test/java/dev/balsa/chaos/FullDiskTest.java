@@ -84,10 +84,14 @@ class FullDiskTest {
             await().atMost(PATIENCE).until(() -> count(full, "disk full") > told);
             await().atMost(PATIENCE).untilAsserted(
                     () -> assertThat(info(full)).contains("aof_last_write_status:err").contains("problem="));
+            NodeProcess next = await().atMost(PATIENCE)
+                    .until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
+            long heard = count(next, "has room again");
             disk(full).free();
             Until.acknowledged(writes, 200);
             await().atMost(PATIENCE).until(() -> count(full, "admits writes again") > admitted);
             await().atMost(PATIENCE).until(() -> info(full).contains("aof_last_write_status:ok"));
+            await().atMost(PATIENCE).until(() -> count(next, "has room again") > heard);
         }
         assertThat(writes.errors()).as(cluster::logs).isZero();
         awaitSame();

@@ -21,13 +21,18 @@ import org.slf4j.LoggerFactory;
  * Whether the members of a group have room on their disks. Entries are refused while there is still room to keep what
  * has been accepted: an append that fails ends the JRaft node.
  *
- * <p>A member without room tells the others, again and again; one that is not heard of any more has room, so nothing is
- * sent while all is well. A leader without room hands over to a member that has; if none can take over, or if so few
- * members have room that they are no majority, the leader refuses entries.
+ * <p>A member without room tells the others, again and again, and once more when it has room. One that is not heard
+ * of any more has room, too, so nothing is sent while all is well.
+ *
+ * <p>A leader without room hands over to a member that has; if none can take over, or if so few members have room that
+ * they are no majority, the leader refuses entries.
  *
  * <p>Driven by the host's clock; {@link #heard} and the questions are thread-safe.
  */
 final class DiskRoom {
+    /** Marks the message of a member that has room again. Earlier versions take it for a last report of a full disk. */
+    static final String HAS_ROOM = "room";
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final int CHECK_TICKS = 2;
     private static final int TELL_TICKS = 10;
@@ -48,6 +53,7 @@ final class DiskRoom {
     private volatile @Nullable String majorityFull;
     private volatile long now;
     private @Nullable FileStore store;
+    private boolean toldFull;
     private long tellTicks;
     private long handOverTicks;
 
@@ -73,9 +79,12 @@ final class DiskRoom {
         return full != null && missingMajority() == null;
     }
 
-    /** A member says that it has no room. */
-    void heard(String peer) {
-        if (!peer.equals(config.self())
+    /** A member says whether its disk is full. */
+    void heard(String peer, boolean isFull) {
+        if (!isFull) {
+            others.remove(peer);
+            LOG.info("group {}: the disk of {} has room again", config.group(), peer);
+        } else if (!peer.equals(config.self())
                 && (config.initialPeers().contains(peer) || group.members().contains(peer))
                 && others.put(peer, now) == null) {
             LOG.warn("group {}: the disk of {} is full", config.group(), peer);
@@ -91,7 +100,7 @@ final class DiskRoom {
         others.values().removeIf(heardTicks -> ticks - heardTicks > FORGET_TICKS);
         boolean leads = group.leadership().isLeader();
         majorityFull = leads && !others.isEmpty() ? missingMajority() : null;
-        if (full != null && ticks >= tellTicks) {
+        if (full != null ? ticks >= tellTicks : toldFull) {
             tellTicks = ticks + TELL_TICKS;
             tell();
         }
@@ -144,12 +153,14 @@ final class DiskRoom {
         if (!telling.compareAndSet(false, true)) {
             return;
         }
+        boolean isFull = full != null;
+        toldFull = isFull;
         List<String> members = group.members();
         List<String> to = new ArrayList<>(members.isEmpty() ? config.initialPeers() : members);
         to.remove(config.self());
         host.work(() -> {
             try {
-                to.forEach(this::tell);
+                to.forEach(peer -> tell(peer, isFull));
             } finally {
                 telling.set(false);
             }
@@ -157,10 +168,11 @@ final class DiskRoom {
     }
 
     /** On the wire it is JRaft's TransferLeaderRequest, which has no other use here: "do not count on me". */
-    private void tell(String peer) {
+    private void tell(String peer, boolean isFull) {
         TransferLeaderRequest message = TransferLeaderRequest.newBuilder()
                 .setGroupId(config.group())
                 .setLeaderId(config.self())
+                .setPeerId(isFull ? "" : HAS_ROOM)
                 .build();
         try {
             host.port().ask(JRaftHost.endpoint(peer), message, TELL_MILLIS_MAX);

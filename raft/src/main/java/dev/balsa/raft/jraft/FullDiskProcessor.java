@@ -22,7 +22,7 @@ final class FullDiskProcessor extends RpcRequestProcessor<TransferLeaderRequest>
     public Message processRequest(TransferLeaderRequest message, RpcRequestClosure done) {
         JRaftGroup group = host.group(message.getGroupId());
         if (group != null) {
-            group.peerIsFull(message.getLeaderId());
+            group.peerIsFull(message.getLeaderId(), !message.getPeerId().equals(DiskRoom.HAS_ROOM));
         }
         return RpcFactoryHelper.responseFactory().newResponse(defaultResp(), RaftError.SUCCESS, "heard");
     }

@@ -437,8 +437,8 @@ final class JRaftGroup implements RaftGroup {
         return room.full() != null;
     }
 
-    void peerIsFull(String peer) {
-        room.heard(peer);
+    void peerIsFull(String peer, boolean full) {
+        room.heard(peer, full);
     }
 
     boolean isClosed() {
