@@ -18,7 +18,7 @@ import java.util.TreeMap;
  *     HSETEX h EX 10 FIELDS 1 f v     HSET h f v, HPEXPIREAT h <log time + 10000> FIELDS 1 f
  *     HEXPIRE h 10 GT FIELDS 1 f      HPEXPIREAT h <log time + 10000> FIELDS 1 f, or nothing
  *     HEXPIRE h 0 FIELDS 1 f          HDEL h f
- *     HGETEX h PERSIST FIELDS 1 f     HPERSIST h FIELDS 1 f
+ *     HGETEX h PERSIST FIELDS 1 f     HPEXPIREAT h <far future> FIELDS 1 f, HPERSIST h FIELDS 1 f
  *     HGETDEL h FIELDS 1 f            HDEL h f
  *
  * HDEL comes last, so that the key and its own TTL survive if any field does.
@@ -27,6 +27,7 @@ import java.util.TreeMap;
 /** Encodes the effects of the commands with a {@code FIELDS} list. Pure functions. */
 final class FieldEffect {
     private static final long PERSISTENT = 0;
+    private static final long FAR_FUTURE_MILLIS = (1L << 46) - 1;
 
     private FieldEffect() {}
 
@@ -48,7 +49,7 @@ final class FieldEffect {
                 changed.add(args.copy(first + i));
             }
         }
-        writeState(out, index, args.copy(1), changed, word.equals("HGETEX"), database);
+        writeState(out, index, args.copy(1), changed, word.equals("HGETEX") || word.equals("HPERSIST"), database);
     }
 
     /** No option of these commands takes a value that could be the word FIELDS. */
@@ -89,6 +90,10 @@ final class FieldEffect {
             }
         }
         for (Map.Entry<Long, List<byte[]>> group : byExpiry.entrySet()) {
+            if (group.getKey() == PERSISTENT) {
+                // The HPERSIST of Redis ignores a field whose time has passed, even in a replay.
+                writeExpiry(out, index, key, FAR_FUTURE_MILLIS, group.getValue());
+            }
             writeExpiry(out, index, key, group.getKey(), group.getValue());
         }
         writeDeleted(out, index, key, deleted);

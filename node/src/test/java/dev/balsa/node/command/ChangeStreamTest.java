@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +35,18 @@ class ChangeStreamTest {
     private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
     private static final List<String> ODD_WORDS = List.of("soon", "", "-1", "0", "01-1", "1.5", "9223372036854775807");
 
+    /** Commands that came after Redis 7.2. Random requests seldom match their syntax. */
+    private static final List<String> NEWER_WRITES = List.of("HSETEX hash# PX ~ FIELDS 2 ? 1 ? 2",
+            "HSETEX hash# FNX EX ~ FIELDS 1 ? 1", "HSETEX hash# KEEPTTL FIELDS 1 ? 3", "HGETEX hash# PX ~ FIELDS 2 ? ?",
+            "HGETEX hash# PERSIST FIELDS 1 ?", "HGETDEL hash# FIELDS 1 ?", "HPEXPIRE hash# ~ FIELDS 2 ? ?",
+            "HEXPIRE hash# ~ GT FIELDS 1 ?", "HPEXPIREAT hash# ~ FIELDS 1 ?", "HPERSIST hash# FIELDS 1 ?",
+            "XACKDEL stream# ? IDS 1 1-#", "XACKDEL stream# ? DELREF IDS 1 1-#", "XDELEX stream# IDS 1 1-#",
+            "XDELEX stream# ACKED IDS 1 1-#", "SET string# ? IFNE ? PX ~", "DELEX string# IFEQ ?",
+            "MSETEX 2 string# ? string# ? PX ~");
+
     private final long seed = Seed.of(ChangeStreamTest.class);
     private final RandomRequests requests = new RandomRequests(seed);
+    private final Random random = new Random(seed);
 
     @TempDir
     private Path directory;
@@ -122,6 +134,15 @@ class ChangeStreamTest {
     }
 
     private List<String> nextWrite() {
+        if (random.nextInt(5) == 0) {
+            String line = Pattern.compile("[#~?]").matcher(NEWER_WRITES.get(random.nextInt(NEWER_WRITES.size())))
+                    .replaceAll(hole -> switch (hole.group()) {
+                        case "#" -> "" + random.nextInt(4);
+                        case "~" -> "" + (1 + random.nextInt(200));
+                        default -> "" + (char) ('a' + random.nextInt(6));
+                    });
+            return List.of(line.split(" ", -1));
+        }
         while (true) {
             List<String> request = requests.next();
             var command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));

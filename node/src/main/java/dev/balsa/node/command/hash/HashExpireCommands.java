@@ -53,7 +53,7 @@ public final class HashExpireCommands {
             read("hpexpiretime", -5, call -> replyDeadlines(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
                     .doc("7.4.0", "O(N), N = fields", "Replies with the millisecond at which fields of a hash die."),
             write("hpersist", -5, HashExpireCommands::hpersist, FAST).of("hash").event("hpersist")
-                    .key("RW UPDATE", 1)
+                    .export(Export.FIELDS).key("RW UPDATE", 1)
                     .doc("7.4.0", "O(N), N = fields", "Removes the time to live of fields of a hash."),
             write("hgetdel", -5, HashExpireCommands::hgetDel, FAST).of("hash").event("hdel")
                     .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
