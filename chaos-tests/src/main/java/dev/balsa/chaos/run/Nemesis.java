@@ -77,7 +77,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         try {
             while (rest(calmMillis())) {
                 if (backups.isDue()) {
-                    // A paused subscriber hears its messages late.
+                    // The history records the pause as a fault, because it delays Pub/Sub messages.
                     note(PAUSED_CLIENTS, "begins");
                     backups.capture();
                     note("heal-" + PAUSED_CLIENTS, "done");
