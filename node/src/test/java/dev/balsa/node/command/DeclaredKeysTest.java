@@ -44,8 +44,12 @@ class DeclaredKeysTest {
                     continue;
                 }
                 Set<String> declared = new HashSet<>();
-                int _ = SpecTable.keys(command.spec(), args, key -> declared.add(args.text(key)));
+                boolean malformed = SpecTable.keys(command.spec(), args, key -> declared.add(args.text(key))) < 0;
                 String reply = engine.call(request).shown();
+                // The ACL checks no key of a malformed request.
+                if (malformed && !reply.startsWith("(error)") && !declared.isEmpty()) {
+                    violations.putIfAbsent(command.spec().name(), request + " succeeds without valid keys");
+                }
                 for (Map.Entry<String, Reply> key : planted.entrySet()) {
                     boolean changed = !engine.call("DUMP", key.getKey()).equals(key.getValue());
                     if (!declared.contains(key.getKey()) && (changed || reply.contains(marker(key.getKey())))) {

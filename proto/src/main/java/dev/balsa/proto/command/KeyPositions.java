@@ -34,6 +34,10 @@ public final class KeyPositions {
                 case "sort", "sort_ro" -> {
                     return sort(args, spec.name().equals("sort"), sink);
                 }
+                case "pfmerge" -> {
+                    // Its sources are optional.
+                    return each(1, args.count() - 1, 1, sink);
+                }
                 case "migrate" -> {
                     return migrate(args, sink);
                 }
