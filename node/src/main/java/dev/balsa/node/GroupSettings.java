@@ -92,7 +92,12 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public String heldBack() {
-        return identity.level().isHeldBack() ? NodeLevel.HELD_BACK : "";
+        return identity.level().number() == NodeLevel.FIRST ? NodeLevel.heldBack(NodeLevel.FIRST) : "";
+    }
+
+    @Override
+    public boolean allowsLevel3() {
+        return identity.level().number() >= NodeLevel.REDIS_8;
     }
 
     @Override

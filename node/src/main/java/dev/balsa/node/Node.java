@@ -217,7 +217,8 @@ final class Node implements AutoCloseable {
                 loops);
         if (identity.level().isHeldBack()) {
             // The first version does not know the journal, and would not open the logs after a crash.
-            LOG.warn("what is new in this version is not used: {}", NodeLevel.HELD_BACK);
+            LOG.warn("what is new in this version is not used: {}",
+                    NodeLevel.heldBack(identity.level().number()));
         } else {
             host.shareLog(config.dir());
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LevelTest {
     /** The only flag of entries that the first version knows. */
     private static final int FIRST_FLAGS = 1;
+    private static final int LEVEL_3_FLAG = 64;
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -41,7 +42,7 @@ class LevelTest {
             LocalNode node = startAndWrite();
             assertThat(Tool.at(node.port(), "status")).contains("level: the cluster is at level 1");
             assertThat(Tool.at(node.port(), "cluster", "groups", "2")).contains("First: balsa cluster level 2");
-            assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("there are the levels 1 to 2, not 3");
+            assertThat(Tool.at(node.port(), "cluster", "level", "4")).contains("there are the levels 1 to 3, not 4");
             assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run")).contains("can have level 2");
             node.stop();
             assertThat(flags() & ~FIRST_FLAGS).isZero();
@@ -53,9 +54,25 @@ class LevelTest {
         assertThat(Tool.at(node.port(), "cluster", "groups", "2", "--wait", "60")).contains("done");
         node.stop();
         node = startAndWrite();
-        assertThat(Tool.at(node.port(), "status")).doesNotContain("level");
+        assertThat(Tool.at(node.port(), "status")).contains("First: balsa cluster level 3");
+        try (RawClient client = RawClient.connect(node.port())) {
+            assertThat(client.call("INCREX n")).contains("needs cluster level 3");
+            assertThat(client.call("BITOP ONE d n")).isEqualTo("-ERR syntax error");
+            assertThat(client.call("XADD s ACKED * f v")).contains("Invalid stream ID");
+            assertThat(client.call("EVAL redis.call('DELIFEQ',KEYS[1],1) 1 n")).contains("Unknown Redis command");
+            assertThat(client.call("EVAL server.call('SET',KEYS[1],1) 1 n")).contains("nonexistent global variable");
+        }
         node.stop();
         assertThat(flags() & ~FIRST_FLAGS).isNotZero();
+        assertThat(flags() & LEVEL_3_FLAG).isZero();
+        node = startAndWrite();
+        assertThat(Tool.at(node.port(), "cluster", "level", "3")).contains("all nodes are at level 3");
+        assertThat(Tool.at(node.port(), "status")).doesNotContain("level");
+        try (RawClient client = RawClient.connect(node.port())) {
+            assertThat(client.call("EVAL server.call('SET',KEYS[1],1) 1 n")).isEqualTo("$-1");
+            assertThat(client.call("DELIFEQ n 1")).isEqualTo(":1");
+        }
+        node.stop();
     }
 
     @Test
@@ -63,7 +80,7 @@ class LevelTest {
         LocalNode node = startAndWrite();
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
         node.stop();
-        Files.writeString(directory.resolve("level"), "3\r\n");
+        Files.writeString(directory.resolve("level"), "4\r\n");
         assertThatThrownBy(() -> NodeLevel.of(directory)).hasMessageContaining("start the version that has raised it");
     }
 

@@ -19,7 +19,7 @@ public record StreamRead(int keysAt, int streams, long blockMillis) {
         int i = 1;
         while (i + 1 < args.count() && !args.is(i, "STREAMS")) {
             block = args.is(i, "BLOCK") ? args.number(i + 1) : block;
-            i += args.is(i, "GROUP") ? 3 : args.is(i, "COUNT") || args.is(i, "BLOCK") ? 2 : 1;
+            i += args.is(i, "GROUP") ? 3 : args.is(i, "COUNT") || args.is(i, "BLOCK") || args.is(i, "CLAIM") ? 2 : 1;
         }
         int behind = Math.max(0, args.count() - i - 1);
         return new StreamRead(i + 1, behind % 2 == 0 ? behind / 2 : 0, block);

@@ -6,10 +6,11 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.front.Client;
 import dev.balsa.proxy.front.ClientRegistry;
 import dev.balsa.proxy.front.Session;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** CLIENT and its subcommands. Stateless; runs on the connection's loop. */
 final class ClientCommands {
@@ -183,27 +184,21 @@ final class ClientCommands {
         StringBuilder text = new StringBuilder();
         if (args.count() == 2) {
             text.append(clients.list());
-        } else if (args.is(2, "TYPE") && args.count() == 4) {
-            String type = args.text(3);
-            if (!isType(type)) {
-                reply.error("ERR Unknown client type '" + type + "'");
+        } else if (args.is(2, "ID") && args.count() > 3
+                && IntStream.range(3, args.count()).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
+            // Redis accepts any number here.
+            Set<Long> ids = IntStream.range(3, args.count()).mapToObj(args::number).collect(Collectors.toSet());
+            clients.select(c -> ids.contains(c.id())).forEach(c -> text.append(c.info()));
+        } else if (args.is(2, "ID") && args.count() > 3 && args.number(args.count() - 1) == Long.MIN_VALUE
+                && IntStream.range(3, args.count() - 1).allMatch(i -> args.number(i) != Long.MIN_VALUE)) {
+            reply.error("ERR Invalid client ID");
+            return;
+        } else {
+            List<Client> found = ClientFilter.select(client, args, false, reply);
+            if (found == null) {
                 return;
             }
-            clients.select(c -> isOfType(c, type)).forEach(c -> text.append(c.info()));
-        } else if (args.is(2, "ID") && args.count() > 3) {
-            Set<Long> ids = new HashSet<>();
-            for (int i = 3; i < args.count(); i++) {
-                long id = args.number(i);
-                if (id == Long.MIN_VALUE) {
-                    reply.error("ERR Invalid client ID");
-                    return;
-                }
-                ids.add(id);
-            }
-            clients.select(c -> ids.contains(c.id())).forEach(c -> text.append(c.info()));
-        } else {
-            reply.error(SessionCommands.SYNTAX_ERROR);
-            return;
+            found.forEach(c -> text.append(c.info()));
         }
         reply.verbatim("txt", text.toString());
     }
@@ -216,7 +211,7 @@ final class ClientCommands {
     /** Whether Redis knows such clients; there are none of servers here. */
     static boolean isType(String type) {
         return switch (type.toLowerCase(Locale.ROOT)) {
-            case "normal", "master", "replica", "slave", "pubsub" -> true;
+            case "normal", "master", "primary", "replica", "slave", "pubsub" -> true;
             default -> false;
         };
     }

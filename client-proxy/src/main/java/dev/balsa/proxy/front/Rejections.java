@@ -66,6 +66,11 @@ public final class Rejections {
             // To Redis DEBUG is one command.
             return "ERR unknown subcommand or wrong number of arguments for '" + shown(args, 1) + "'. Try DEBUG HELP.";
         }
+        String advice = UnsupportedCommands.advice(shown(args, 0) + (container == null ? "" : " " + shown(args, 1)));
+        if (advice != null) {
+            return "ERR unknown " + (container == null ? "command '" + shown(args, 0) : "subcommand '" + shown(args, 1))
+                    + "': " + advice + ".";
+        }
         if (container != null) {
             return "ERR unknown subcommand '" + shown(args, 1) + "'. Try "
                     + container.name().toUpperCase(Locale.ROOT) + " HELP.";

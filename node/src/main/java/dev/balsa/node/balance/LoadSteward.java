@@ -166,7 +166,7 @@ public final class LoadSteward {
         for (ClusterMap.Node node : map.nodes()) {
             StatusReply status = now.get(node.id());
             String name = name(map, node.id());
-            if (status == null || status.number("level") < NodeLevel.NEWEST) {
+            if (status == null || status.number("level") < NodeLevel.RESHARDING) {
                 return status == null ? name + " does not answer" : name + " has an older version or level";
             }
             if (!status.text("moving").isEmpty()) {

@@ -66,7 +66,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
         List<String> notes = new ArrayList<>();
         if (!Levels.below(report, NodeLevel.NEWEST).isEmpty()) {
-            notes.add("level: " + NodeLevel.HELD_BACK);
+            notes.add("level: " + Levels.heldBack(report));
         }
         report.answers().stream().filter(answer -> answer.report() != null)
                 .flatMap(answer -> answer.report().text("moving").lines())

@@ -15,11 +15,14 @@ import java.nio.file.Path;
 public final class NodeLevel {
     /** Nothing is written that the first version cannot read. */
     public static final int FIRST = 1;
+    /** Nodes, groups and slots may change. */
+    public static final int RESHARDING = 2;
+
+    /** The commands, options and formats of Redis 8.8 and Valkey 9.1 are available. */
+    public static final int REDIS_8 = 3;
+
     /** Everything that this version can. */
-    public static final int NEWEST = 2;
-    /** For refusals. */
-    public static final String HELD_BACK = "the cluster is at level " + FIRST + ", so that its upgrade can be undone."
-            + " First: balsa cluster level " + NEWEST;
+    public static final int NEWEST = REDIS_8;
 
     private final NumberFile file;
     private volatile int level;
@@ -48,6 +51,12 @@ public final class NodeLevel {
             file.write(level);
         }
         return new NodeLevel(file, level);
+    }
+
+    /** Returns the cause and the remedy of a refusal at a level below the newest. */
+    public static String heldBack(int level) {
+        return "the cluster is at level " + level + ", so that its upgrade can be undone. First: balsa cluster level "
+                + (level + 1);
     }
 
     public int number() {

@@ -29,6 +29,7 @@ import dev.balsa.node.command.sortedset.SortedSetCommands;
 import dev.balsa.node.command.sortedset.SortedSetPopCommands;
 import dev.balsa.node.command.sortedset.SortedSetRangeCommands;
 import dev.balsa.node.command.sortedset.SortedSetScanCommands;
+import dev.balsa.node.command.stream.IdempotencyCommands;
 import dev.balsa.node.command.stream.StreamClaimCommands;
 import dev.balsa.node.command.stream.StreamCommands;
 import dev.balsa.node.command.stream.StreamGroupCommands;
@@ -68,6 +69,7 @@ public final class Commands {
             StreamGroupCommands.TABLE,
             StreamClaimCommands.TABLE,
             StreamInfoCommands.TABLE,
+            IdempotencyCommands.TABLE,
             KeyCommands.TABLE,
             ObjectCommands.TABLE,
             ExpireCommands.TABLE,

@@ -232,6 +232,9 @@ public final class Directives {
                     "Seconds that they are kept at most when nobody is left that follows; 0: no limit."),
             live("repl-timeout", new Whole(1, Integer.MAX_VALUE), "60",
                     "A redis-server that follows this node is cut after so many seconds without a word."),
+            live("repl-dialect", new Choice(List.of("auto", "redis-7.0", "redis-7.4", "redis-8.8")), "auto",
+                    "What a Redis that follows this node can read. Redis does not state its version, so auto assumes"
+                            + " redis-7.0 for Redis 7 and redis-7.4 for Redis 8."),
             live("repl-ping-replica-period", new Whole(1, Integer.MAX_VALUE), "10",
                     "Seconds between the signs of life that it gets."));
 

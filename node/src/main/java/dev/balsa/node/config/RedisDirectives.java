@@ -37,6 +37,11 @@ final class RedisDirectives {
     private static final String OUTGOING = "the system chooses it";
     private static final String SAVED = "a stop loses nothing, with or without a dump";
     private static final String TRUST = "nodes trust each other by cluster-secret, the same on all of them";
+    private static final String ARRAYS = "arrays are not supported";
+    private static final String SLOTS = "balsa cluster moves slots";
+    private static final String SLOW = "slowlog-log-slower-than and slowlog-max-len configure the slow log";
+    private static final String IDMP = "XCFGSET sets it for each stream";
+    private static final String TRANSPORT = "connections use plain TCP";
     private static final String SHARDS = "each group answers for itself";
     private static final String LOOPS = "an event loop takes what comes, as much as there is";
 
@@ -213,7 +218,52 @@ final class RedisDirectives {
             none("events-per-io-thread", COUNT, "2", LOOPS).fixed(),
             none("prefetch-batch-max-size", COUNT, "16", LOOPS),
             none("max-new-connections-per-cycle", COUNT, "10", LOOPS),
-            none("max-new-tls-connections-per-cycle", COUNT, "1", LOOPS));
+            none("max-new-tls-connections-per-cycle", COUNT, "1", LOOPS),
+
+            // Redis 8.8 and Valkey 9.1.
+            none("array-slice-size", new Text(), "4096", ARRAYS),
+            none("array-sparse-kmax", new Text(), "10", ARRAYS),
+            none("array-sparse-kmin", new Text(), "5", ARRAYS),
+            none("aof-load-corrupt-tail-max-size", new Text(), "0", LOG),
+            none("cluster-compatibility-sample-ratio", new Text(), "0", SHARDS),
+            none("cluster-slot-migration-handoff-max-lag-bytes", new Text(), "1048576", SLOTS),
+            none("cluster-slot-migration-write-pause-timeout", new Text(), "10000", SLOTS),
+            none("key-memory-histograms", new Text(), "no", "BALSA KEYS shows the sizes of keys"),
+            none("lookahead", new Text(), "16", LOOPS),
+            none("replica-full-sync-buffer-limit", new Text(), "0", RAFT),
+            none("slowlog-entry-max-argc", new Text(), "32", SLOW),
+            none("slowlog-entry-max-string-len", new Text(), "128", SLOW),
+            none("stream-idmp-duration", new Text(), "100", IDMP),
+            none("stream-idmp-maxsize", new Text(), "100", IDMP),
+            none("vset-force-single-threaded-execution", new Text(), "no", "vector sets are not supported"),
+            none("active-defrag-cycle-us", new Text(), "500", FRAGMENTS),
+            none("cluster-announce-client-port", new Text(), "0", MEMBERS),
+            none("cluster-announce-client-tls-port", new Text(), "0", MEMBERS),
+            none("cluster-config-save-behavior", new Text(), "sync", RAFT),
+            none("cluster-databases", new Text(), "1", "databases applies to clusters, too"),
+            none("cluster-manual-failover-timeout", new Text(), "5000", RAFT),
+            none("cluster-slot-migration-log-max-len", new Text(), "1000", SLOTS),
+            none("commandlog-execution-slower-than", new Text(), "10000", SLOW),
+            none("commandlog-large-reply-max-len", new Text(), "128", SLOW),
+            none("commandlog-large-request-max-len", new Text(), "128", SLOW),
+            none("commandlog-reply-larger-than", new Text(), "1048576", SLOW),
+            none("commandlog-request-larger-than", new Text(), "1048576", SLOW),
+            none("commandlog-slow-execution-max-len", new Text(), "128", SLOW),
+            none("hash-seed", new Text(), "", OWN_STRUCTURES),
+            none("import-mode", new Text(), "no", "use balsa migrate"),
+            none("log-format", new Text(), "legacy", OUTPUT),
+            none("log-timestamp-format", new Text(), "legacy", OUTPUT),
+            none("mptcp", new Text(), "no", TRANSPORT),
+            none("repl-mptcp", new Text(), "no", TRANSPORT),
+            none("rdb-version-check", new Text(), "strict", "files are refused by type, not by version"),
+            none("rdma-bind", new Words(), "", TRANSPORT),
+            none("rdma-completion-vector", new Text(), "-1", TRANSPORT),
+            none("rdma-port", new Text(), "0", TRANSPORT),
+            none("rdma-rx-size", new Text(), "1048576", TRANSPORT),
+            none("slot-migration-max-failover-repl-bytes", new Text(), "0", SLOTS),
+            none("tls-auto-reload-interval", new Text(), "0", "CONFIG SET of a file name reloads certificates"),
+            none("tls-auth-clients-user", new Kind.Only("off", List.of(), "clients log in with AUTH or HELLO"), "off",
+                    "a certificate selects no user"));
 
     /** Of developers of Redis: CONFIG GET shows them to those who name them. */
     static final List<Directive> HIDDEN = List.of(

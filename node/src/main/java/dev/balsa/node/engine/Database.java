@@ -222,7 +222,6 @@ public final class Database extends KeyPlaces {
         int old = locateForWrite(key, offset, length);
         int ref = put(old, kind, Blobs.OWN_DEADLINE_BYTES + bytes, ownDeadlineMillis);
         blobs.writeOwnDeadline(at(ref), ownDeadlineMillis);
-        keyspace.fieldsTimed();
         return ref;
     }
 
@@ -232,7 +231,6 @@ public final class Database extends KeyPlaces {
         long own = blobs.deadline(at(ref));
         int timed = resizeLocated(ref, Blobs.LARGE_BYTES + Blobs.OWN_DEADLINE_BYTES);
         blobs.writeOwnDeadline(at(timed), own);
-        keyspace.fieldsTimed();
         return timed;
     }
 

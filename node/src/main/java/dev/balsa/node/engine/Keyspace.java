@@ -47,7 +47,6 @@ public final class Keyspace implements AutoCloseable {
     private final ValueSpace space;
     private final LargeValues large;
     private final FieldDeadlines fields;
-    private boolean fieldsTimed;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private final WatchMarks marks = new WatchMarks();
     private final Waiters waiters = new Waiters();
@@ -311,11 +310,6 @@ public final class Keyspace implements AutoCloseable {
         return fields;
     }
 
-    /** Notes that there are hashes whose fields have deadlines. */
-    void fieldsTimed() {
-        fieldsTimed = true;
-    }
-
     /**
      * Removes at most {@code limit} keys, or fields, that are dead by log time; returns how many: 0 also when the limit
      * went into sorting deadlines. All are removed when {@link #nextDeadlineMillis} is after the log time.
@@ -389,7 +383,6 @@ public final class Keyspace implements AutoCloseable {
         for (Database database : databases) {
             database.clear();
         }
-        fieldsTimed = false;
     }
 
     /** Takes over a table that its database has let go. */
@@ -521,7 +514,7 @@ public final class Keyspace implements AutoCloseable {
         epoch++;
         slabs.seal();
         view = new SnapshotView(blobs, large.view(), limits, logMillis, databases);
-        view.shared(this, fieldsTimed);
+        view.shared(this);
         space.viewOpened();
         leaving.viewOpened();
         return view;

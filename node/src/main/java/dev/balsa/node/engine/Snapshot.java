@@ -16,9 +16,6 @@ public interface Snapshot extends AutoCloseable {
     /** Up to which size values stay packed. */
     EncodingLimits limits();
 
-    /** Whether there are, or were, hashes whose fields have deadlines. */
-    boolean hasFieldDeadlines();
-
     /** The keys watched at that moment, for {@link WatchMarks#restore}; empty if none ever was. */
     byte[] marks();
 

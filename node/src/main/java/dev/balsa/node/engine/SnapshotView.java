@@ -52,7 +52,6 @@ final class SnapshotView implements Snapshot {
     private volatile boolean closed;
     private volatile boolean abandoned;
     private boolean used;
-    private boolean fieldsTimed;
     private byte[] marks = {};
     private byte[] waiters = {};
     private boolean nobodyWaits = true;
@@ -111,8 +110,7 @@ final class SnapshotView implements Snapshot {
     }
 
     /** Notes what is there beside keys. */
-    void shared(Keyspace of, boolean timed) {
-        fieldsTimed = timed;
+    void shared(Keyspace of) {
         marks = of.marks().toBytes();
         waiters = of.waiters().toBytes();
         nobodyWaits = of.waiters().isEmpty();
@@ -141,11 +139,6 @@ final class SnapshotView implements Snapshot {
     @Override
     public byte[] loans() {
         return loans;
-    }
-
-    @Override
-    public boolean hasFieldDeadlines() {
-        return fieldsTimed;
     }
 
     @Override

@@ -69,7 +69,7 @@ final class DeliveryEffect {
                     Long.parseUnsignedLong(id, dash + 1, id.length(), 10));
             if (items(entry).getLast() instanceof RespReply.Array && place != IdMap.NONE
                     && group.deliveredAt(place) == call.nowMillis()
-                    && Arrays.equals(group.owner(place).name(), consumer)) {
+                    && Arrays.equals(group.ownerName(place), consumer)) {
                 ids.add(id);
             }
         }

@@ -6,6 +6,7 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -70,14 +71,28 @@ final class Effect {
             TimedCommand.writeString(out, index, key, deadline == 0 ? TimedCommand.NONE : deadline, database, ref);
         } else {
             out.payload(database.memoryBytes(ref));
-            RespWriter text = out.command(index, 6);
-            text.bulk(RESTORE);
-            text.bulk(key);
-            text.bulk(database.deadlineMillis(ref));
-            text.bulk(DumpPayload.dump(database, ref));
-            text.bulk("REPLACE");
-            text.bulk("ABSTTL");
+            if (database.type(ref) == ValueType.HASH && database.entry(ref).hasFieldDeadlines()) {
+                // Redis and Valkey cannot read each other's payloads with field TTLs.
+                out.atomically(() -> {
+                    writeRestore(out, index, key, database, RdbDialect.REDIS_7_0);
+                    FieldEffect.writeExpiryTimes(out, index, key, database);
+                });
+            } else {
+                writeRestore(out, index, key, database, RdbDialect.REDIS_8_8);
+            }
         }
+    }
+
+    private static void writeRestore(EffectOutput out, int index, byte[] key, Database database, RdbDialect dialect)
+            throws IOException {
+        int ref = database.find(key, 0, key.length);
+        RespWriter text = out.command(index, 6);
+        text.bulk(RESTORE);
+        text.bulk(key);
+        text.bulk(database.deadlineMillis(ref));
+        text.bulk(DumpPayload.dump(database.entry(ref), dialect));
+        text.bulk("REPLACE");
+        text.bulk("ABSTTL");
     }
 
     private static List<byte[]> keys(String word, Args args) {

@@ -3,6 +3,7 @@ package dev.balsa.node.export;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.call.Rewrite;
 import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.command.call.Witness;
@@ -36,6 +37,7 @@ public final class Effects implements Witness {
     private static final int SLICE = 1024;
 
     private final EffectOutput out;
+    private final Rewrite rewrite = new Rewrite();
     private long timeMillis;
     private boolean runs;
     private boolean whole;
@@ -171,11 +173,14 @@ public final class Effects implements Witness {
         long changes = call.keyspace().changeCount();
         boolean done = false;
         runs = true;
+        rewrite.clear();
+        call.rewrite(rewrite);
         try {
             command.body().run(call);
             done = true;
         } finally {
             runs = false;
+            call.rewrite(Rewrite.DISCARD);
             torn |= !done && call.keyspace().changeCount() != changes;
         }
         RespWriter reply = call.reply();
@@ -184,7 +189,9 @@ public final class Effects implements Witness {
             if (refused) {
                 return;
             }
-            if (plain) {
+            if (rewrite.isUsed()) {
+                writeRewritten(call);
+            } else if (plain) {
                 writeAsSent(call);
             } else if (reply.isLost()) {
                 writeWithoutReply(command, call);
@@ -197,6 +204,19 @@ public final class Effects implements Witness {
         } catch (RuntimeException bug) {
             out.failed(bug);
         }
+    }
+
+    private void writeRewritten(Call call) throws IOException {
+        int database = call.databaseIndex();
+        if (rewrite.resultAt() > 0) {
+            Effect.writeLeft(out, database, call.args().copy(rewrite.resultAt()), call.db());
+            return;
+        }
+        out.atomically(() -> {
+            for (List<byte[]> command : rewrite.commands()) {
+                command.forEach(out.command(database, command.size())::bulk);
+            }
+        });
     }
 
     /** Its reply was too long to be kept. */

@@ -8,6 +8,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,7 +41,7 @@ final class FieldEffect {
             }
             return;
         }
-        boolean onlyReads = word.equals("HGETEX") && args.is(2, "FIELDS");
+        boolean onlyReads = word.equals("HGETEX") && args.count() == 4 + args.number(first - 1);
         List<RespReply> results = onlyReads ? List.of() : ((RespReply.Array) reply).items();
         List<byte[]> changed = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
@@ -63,16 +64,25 @@ final class FieldEffect {
 
     private static void writeSet(EffectOutput out, int index, Args args, int first, Database database)
             throws IOException {
-        RespWriter text = out.command(index, 2 + args.count() - first);
+        int end = first + 2 * (int) args.number(first - 1);
+        RespWriter text = out.command(index, 2 + end - first);
         text.bulk("HSET");
         text.bulk(args, 1);
         List<byte[]> fields = new ArrayList<>();
-        for (int i = first; i < args.count(); i += 2) {
+        for (int i = first; i < end; i += 2) {
             text.bulk(args, i);
             text.bulk(args, i + 1);
             fields.add(args.copy(i));
         }
         writeState(out, index, args.copy(1), fields, false, database);
+    }
+
+    /** Writes the expiry times of all fields of a hash. */
+    static void writeExpiryTimes(EffectOutput out, int index, byte[] key, Database database) throws IOException {
+        List<byte[]> fields = new ArrayList<>();
+        database.hashes().forEach(database.find(key, 0, key.length), (field, _) -> fields.add(field.copy()));
+        fields.sort(Arrays::compare);
+        writeState(out, index, key, fields, false, database);
     }
 
     /** @param mayHavePersisted whether a field without a TTL may have had one before */

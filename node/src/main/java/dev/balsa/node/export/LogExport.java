@@ -213,7 +213,7 @@ public final class LogExport {
     private void commands(byte[] payload, long term) throws IOException {
         entry.wrap(payload, 0, payload.length);
         moveTime(entry.leaderMillis());
-        scripting.as72(entry.isAs72());
+        scripting.beginEntry(entry, keyspace.scripts());
         keyspace.longCommand().beginEntry(term);
         ready.beginEntry(term);
         for (int k = 0; entry.next(args); k++) {
@@ -229,7 +229,7 @@ public final class LogExport {
                 throw new IOException("a command in database " + entry.database() + ", but only "
                         + keyspace.databases() + " databases are there: say how many the node has with --databases");
             }
-            Command command = Commands.TABLE.find(args);
+            Command command = scripting.commands().find(args);
             if (command != null && SharedSettings.isOne(command.spec())) {
                 // How values are packed is no redis-server's business, but what is picked by chance depends on it.
                 SharedSettings.apply(args, keyspace);

@@ -2,20 +2,25 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.Access;
-import dev.balsa.node.takeover.ContentDigest;
+import dev.balsa.node.takeover.KeyDigest;
 import dev.balsa.node.takeover.RedisData;
 import dev.balsa.node.takeover.Staging;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -119,51 +124,73 @@ public final class Comparison {
 
     private boolean compare(List<Side> sides, Path targets, long now) throws IOException, InterruptedException {
         List<Target.Group> groups = target.groups();
-        List<BitSet> slots = groups.stream().map(Target.Group::slots).toList();
+        Differences differences = new Differences();
+        long[][] counts = new long[2][KeyDigest.LIBRARY + 1];
         Heard heard = new Heard(out);
-        List<ContentDigest> there;
-        try (Staging staging = Staging.at(RedisData.at(targets), heard, now)) {
-            there = staging.contents(slots, now != ROUGH);
-        }
-        List<ContentDigest> here = new ArrayList<>(Collections.nCopies(groups.size(), ContentDigest.NOTHING));
-        for (Side side : sides) {
-            add(side, heard, slots, here, now);
-        }
-        boolean same = true;
-        for (int i = 0; i < here.size(); i++) {
-            int group = groups.get(i).id();
-            String places = sides.stream().map(side -> "" + heard.offset(group, side.name()))
+        visit(sides, targets, heard, now, (key, ofSource) -> {
+            differences.sum(key, ofSource);
+            counts[ofSource ? 0 : 1][key.slot()]++;
+        });
+        BitSet differing = differences.slots();
+        for (Target.Group group : groups) {
+            String places = sides.stream().map(side -> "" + heard.offset(group.id(), side.name()))
                     .collect(Collectors.joining(" "));
-            out.accept(here.get(i).keys() + " keys at " + source + ", " + there.get(i).keys() + " keys at "
-                    + (groups.size() == 1 ? target : "group " + group) + ", at offset " + places + ": "
-                    + (here.get(i).equals(there.get(i)) ? "all equal" : "NOT equal"));
-            same &= here.get(i).equals(there.get(i));
+            boolean same = !differing.intersects(group.slots()) && !differing.get(KeyDigest.LIBRARY);
+            out.accept(group.slots().stream().mapToLong(slot -> counts[0][slot]).sum() + " keys at " + source + ", "
+                    + group.slots().stream().mapToLong(slot -> counts[1][slot]).sum() + " keys at "
+                    + (groups.size() == 1 ? target : "group " + group.id()) + ", at offset " + places + ": "
+                    + (same ? "all equal" : "NOT equal"));
         }
-        return same;
+        if (!differing.isEmpty()) {
+            visit(sides, targets, new Heard(_ -> {}), now, differences::collect);
+            differences.lines().forEach(line -> out.accept("  " + line));
+        }
+        return differing.isEmpty();
     }
 
-    /** Adds what a master had in the slots of each group, when the group was there. */
-    private void add(Side side, Heard heard, List<BitSet> slots, List<ContentDigest> here, long now)
+    /** Visits the keys of the target's copy, and then those of the source, which have the flag set. */
+    private void visit(List<Side> sides, Path targets, Heard heard, long now, BiConsumer<KeyDigest, Boolean> visitor)
             throws IOException, InterruptedException {
-        List<Long> places = target.groups().stream().map(group -> heard.offset(group.id(), side.name())).toList();
-        // Functions alone, which several masters have.
-        List<BitSet> parts = new ArrayList<>(slots);
-        parts.add(new BitSet());
-        long written = side.stream().answer().offset();
-        for (long to : places.stream().distinct().sorted().toList()) {
-            if (to < 0) {
+        try (Staging staging = Staging.at(RedisData.at(targets), heard, now)) {
+            staging.forEachDigest(now != ROUGH, key -> visitor.accept(key, false));
+        }
+        for (Side side : sides) {
+            visit(side, heard, now, key -> visitor.accept(key, true));
+        }
+    }
+
+    /** Visits what a master had in the slots of each group, at the offset where the group was. */
+    private void visit(Side side, Heard heard, long now, Consumer<KeyDigest> visitor)
+            throws IOException, InterruptedException {
+        Map<Long, BitSet> slotsByOffset = new TreeMap<>(Comparator.reverseOrder());
+        for (Target.Group group : target.groups()) {
+            long offset = heard.offset(group.id(), side.name());
+            if (offset < 0) {
                 throw new UserError(target + " follows " + side.master().address() + " no longer");
             }
-            write(side.stream().spool(), written, to, side.files().resolve("changes.aof"));
-            written = to;
+            BitSet slots = slotsByOffset.computeIfAbsent(offset, _ -> new BitSet());
+            slots.or(group.slots());
+            // The target's copy has the functions of its first group.
+            if (side.master().tellsFunctions() && group.equals(target.groups().getFirst())) {
+                slots.set(KeyDigest.LIBRARY);
+            }
+        }
+        long start = side.stream().answer().offset();
+        Path all = side.files().resolveSibling(side.files().getFileName() + ".aof");
+        if (!Files.exists(all)) {
+            write(side.stream().spool(), start, slotsByOffset.keySet().iterator().next(), all);
+        }
+        Path changes = Files.copy(all, side.files().resolve("changes.aof"), StandardCopyOption.REPLACE_EXISTING);
+        for (Map.Entry<Long, BitSet> part : slotsByOffset.entrySet()) {
+            try (FileChannel file = FileChannel.open(changes, StandardOpenOption.WRITE)) {
+                file.truncate(part.getKey() - start);
+            }
             try (Staging staging = Staging.at(RedisData.at(side.files()), new Heard(out), now)) {
-                List<ContentDigest> all = staging.contents(parts, now != ROUGH);
-                for (int i = 0; i < places.size(); i++) {
-                    if (places.get(i) == to) {
-                        ContentDigest sum = here.get(i).plus(all.get(i));
-                        here.set(i, side.master().tellsFunctions() ? sum : sum.minus(all.getLast()));
+                staging.forEachDigest(now != ROUGH, key -> {
+                    if (part.getValue().get(key.slot())) {
+                        visitor.accept(key);
                     }
-                }
+                });
             }
         }
     }

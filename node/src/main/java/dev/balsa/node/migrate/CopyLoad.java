@@ -4,6 +4,7 @@ import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.RdbException;
 import dev.balsa.node.takeover.DumpSlices;
 import dev.balsa.node.takeover.KeyPieces;
 import dev.balsa.node.takeover.RedisData;
@@ -31,6 +32,7 @@ final class CopyLoad implements AutoCloseable {
     private boolean functionsAreThere;
     private long place;
     private long keys;
+    private Progress progress = new Progress();
 
     /**
      * @param file that is gone in the end
@@ -42,17 +44,25 @@ final class CopyLoad implements AutoCloseable {
         functionsAreThere = !functions;
     }
 
-    /** @throws IOException if it cannot be taken over into so many databases */
+    /** @throws UserError if it cannot be loaded into so many databases */
     void check(int databases) throws IOException {
-        DumpSlices.read(file, new Told(), view -> {
-            for (int i = 0; i < view.databases(); i++) {
-                all += view.size(i);
-                highestDatabase = view.size(i) > 0 ? Math.max(highestDatabase, i) : highestDatabase;
-            }
-        });
-        if (highestDatabase >= databases) {
-            throw new UserError("the source has keys in database " + highestDatabase + ", and there are " + databases
-                    + " databases here: say 'databases " + (highestDatabase + 1) + "' in the configuration");
+        try {
+            DumpSlices.read(file, new Told(), view -> {
+                for (int i = 0; i < view.databases(); i++) {
+                    all += view.size(i);
+                    highestDatabase = view.size(i) > 0 ? Math.max(highestDatabase, i) : highestDatabase;
+                }
+            });
+        } catch (RdbException e) {
+            throw new UserError("the copy of the source cannot be loaded, and nothing has changed: " + e.getMessage());
+        }
+        requireDatabase(highestDatabase, databases);
+    }
+
+    static void requireDatabase(int index, int databases) {
+        if (index >= databases) {
+            throw new UserError("the source has keys in database " + index + ", and there are " + databases
+                    + " databases here: say 'databases " + (index + 1) + "' in the configuration");
         }
     }
 
@@ -62,6 +72,7 @@ final class CopyLoad implements AutoCloseable {
      */
     long run(Target target, String id, long from) throws IOException {
         place = from;
+        progress = new Progress();
         try (Spread spread = new Spread(target, id, from)) {
             DumpSlices.read(file, RedisData.Hearer.NONE, view -> take(view, spread));
             // A replica's stream goes on in this database, and does not begin with a SELECT.
@@ -88,7 +99,7 @@ final class CopyLoad implements AutoCloseable {
                     throw new UncheckedIOException(e);
                 }
                 if (++keys % TOLD_KEYS == 0) {
-                    out.accept("copy       " + keys + " of " + all + " keys");
+                    out.accept("copy       " + progress.of(keys, all, "keys"));
                 }
             });
         } catch (UncheckedIOException e) {

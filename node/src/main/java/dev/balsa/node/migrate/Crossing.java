@@ -50,10 +50,10 @@ final class Crossing implements AutoCloseable {
         keyspace.timeOfLoading(System.currentTimeMillis());
         for (Value value : before) {
             if (value.payload().length > 0) {
-                var _ = run(Args.of(restore(value.key(), value.payload())));
+                var _ = run(keyspace, Args.of(restore(value.key(), value.payload())));
             }
         }
-        String problem = run(words);
+        String problem = run(keyspace, words);
         if (!problem.isEmpty() && !done) {
             throw new UserError("the source's command '" + command.text(0) + "' cannot be run here: " + problem);
         }
@@ -89,7 +89,7 @@ final class Crossing implements AutoCloseable {
     }
 
     /** Returns its error, or nothing. */
-    private String run(Args words) {
+    static String run(Keyspace keyspace, Args words) {
         Command command = Commands.TABLE.find(words);
         if (command == null) {
             return "it is not known";

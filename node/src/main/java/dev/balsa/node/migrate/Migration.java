@@ -2,7 +2,6 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.Access;
-import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class Migration {
     private static final int AGAIN_MILLIS = 1_000;
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final int DATABASES = 16;
+    private static final long BACKOFF_MAX_MILLIS = 60_000;
+
+    /** Each copy makes the source fork, so a cause that persists must not be retried for ever. */
+    private static final int FAILED_COPIES_MAX = 5;
 
     private final SourceAddress source;
     private final Access access;
@@ -41,6 +43,7 @@ public final class Migration {
     private long toldNanos;
     private boolean reached;
     private boolean follows;
+    private int failedCopies;
 
     /**
      * @param source any of its nodes, if it is a cluster
@@ -62,16 +65,24 @@ public final class Migration {
     public void run() throws IOException, InterruptedException {
         check();
         try (SourceMasters masters = new SourceMasters(source, access)) {
+            long pauseMillis = AGAIN_MILLIS;
             while (true) {
                 try {
                     look(masters);
+                    pauseMillis = AGAIN_MILLIS;
                 } catch (IOException e) {
                     if (!reached) {
                         throw e;
                     }
-                    out.accept("broken     " + e.getMessage() + "; goes on by itself");
+                    if (failedCopies == FAILED_COPIES_MAX) {
+                        throw new UserError(failedCopies + " copies in a row have failed, the last with: "
+                                + e.getMessage() + ". See the log of the source, or use --by scan");
+                    }
+                    // A partial resynchronization costs the source nothing, and its backlog does not wait.
+                    pauseMillis = Math.min(2 * pauseMillis, failedCopies > 0 ? BACKOFF_MAX_MILLIS : 4 * AGAIN_MILLIS);
+                    out.accept("broken     " + e.getMessage() + "; retry in " + pauseMillis / 1000 + " s");
                 }
-                Thread.sleep(AGAIN_MILLIS);
+                Thread.sleep(pauseMillis);
             }
         } catch (Target.LeftException e) {
             out.accept("done       " + target + " follows " + source + " no longer");
@@ -94,6 +105,7 @@ public final class Migration {
         if (!replace && target.where().id().isEmpty() && keys.contains("keys=")) {
             throw new UserError(target + " has keys already, which would all go: say --replace if they may");
         }
+        new Preflight(source, access, target, out).run(false, false);
     }
 
     /** Follows every master that is not followed yet, or no more. */
@@ -183,6 +195,7 @@ public final class Migration {
         streams.put(first, stream);
         List<CopyLoad> loads = new ArrayList<>();
         boolean followed = false;
+        failedCopies++;
         try {
             all.checkSettled(masters);
             for (SourceMaster master : masters) {
@@ -194,7 +207,9 @@ public final class Migration {
                 Path file = Files.createTempFile(directory, "copy-", ".rdb");
                 loads.add(new CopyLoad(file, master.tellsFunctions(), out));
                 out.accept("copy       begins; " + master.address() + " writes it");
-                one.link().copy(file, bytes -> tell("copy       " + (bytes >> 20) + " MB have come"));
+                SourceLink link = one.link();
+                Progress progress = new Progress();
+                link.copy(file, bytes -> tell("copy       " + progress.of(bytes, link.copyBytes(), "bytes")));
                 one.read(directory);
             }
             load(loads, streams);
@@ -204,6 +219,7 @@ public final class Migration {
                 }
             }
             followed = true;
+            failedCopies = 0;
         } finally {
             if (!followed) {
                 streams.values().forEach(SourceStream::close);
@@ -215,7 +231,7 @@ public final class Migration {
     }
 
     private void load(List<CopyLoad> copies, Map<SourceMaster, SourceStream> streams) throws IOException {
-        int databases = databases();
+        int databases = target.databases();
         for (CopyLoad copy : copies) {
             copy.check(databases);
         }
@@ -228,11 +244,6 @@ public final class Migration {
         Map<String, Long> places = new LinkedHashMap<>();
         streams.forEach((master, stream) -> places.put(master.name(stream.answer().id()), stream.answer().offset()));
         target.copied(id, place, places);
-    }
-
-    private int databases() throws IOException {
-        return target.ask("CONFIG", "GET", "databases") instanceof RespReply.Array(var items) && items.size() == 2
-                && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
     }
 
     private void stop() {

@@ -9,10 +9,9 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /*
  *     pass 1     all keys                        SCAN, DUMP, PTTL  -->  RESTORE
@@ -28,7 +27,7 @@ public final class ScanCopy {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final String KEYS_AT_ONCE = "500";
     private static final int PASSES = 127;
-    private static final Pattern DATABASE = Pattern.compile("(?m)^db([0-9]+):keys=");
+    private static final int REPORTED_KEYS = 100_000;
 
     private final SourceAddress source;
     private final Access access;
@@ -37,6 +36,8 @@ public final class ScanCopy {
     private final Consumer<String> out;
     private final SeenKeys seen = new SeenKeys();
     private long keys;
+    private long changedKeys;
+    private byte[] functions = {};
 
     /** @param replace whether keys of the target may go */
     public ScanCopy(SourceAddress source, Access access, Target target, boolean replace, Consumer<String> out) {
@@ -52,16 +53,18 @@ public final class ScanCopy {
         if (target.isFollowing()) {
             throw new UserError(target + " follows another server: 'balsa migrate abort' ends that");
         }
-        if (target.info("keyspace").contains("keys=")) {
-            if (!replace) {
-                throw new UserError(target + " has keys already, which would all go: say --replace if they may");
-            }
+        boolean hasKeys = target.info("keyspace").contains("keys=");
+        if (hasKeys && !replace) {
+            throw new UserError(target + " has keys already, which would all go: say --replace if they may");
+        }
+        new Preflight(source, access, target, out).run(true, true);
+        if (hasKeys) {
             target.ask("FLUSHALL");
         }
         List<RespClient> masters = new ArrayList<>();
         try (SourceMasters all = new SourceMasters(source, access)) {
             for (SourceMaster master : all.ask()) {
-                masters.add(RespClient.open(master.address().toString(), access, TIMEOUT_MILLIS));
+                masters.add(master.address().open(access, TIMEOUT_MILLIS));
             }
             copy(masters);
         } finally {
@@ -70,11 +73,10 @@ public final class ScanCopy {
     }
 
     private void copy(List<RespClient> masters) throws IOException {
-        copyFunctions(masters.getFirst());
         for (int number = 1; ; number++) {
             // Numbers of passes begin anew when they are used up; no key is seen as late as that.
             int pass = (number - 1) % PASSES + 1;
-            long changed = 0;
+            long changed = copyFunctions(masters.getFirst());
             keys = 0;
             for (RespClient master : masters) {
                 changed += pass(master, pass);
@@ -91,56 +93,50 @@ public final class ScanCopy {
         }
     }
 
-    private void copyFunctions(RespClient client) throws IOException {
-        client.send(RespClient.words("FUNCTION", "DUMP"));
-        if (client.receive() instanceof RespReply.Bulk(byte[] payload)) {
-            target.all(List.<byte[][]>of(new byte[][] {
-                word("FUNCTION"), word("RESTORE"), payload, word("REPLACE")}));
+    /** Returns 1 if they have changed since the pass before, else 0. */
+    private int copyFunctions(RespClient client) throws IOException {
+        byte[] payload = KeyScan.functions(source, client);
+        if (Arrays.equals(payload, functions)) {
+            return 0;
         }
-    }
-
-    private static List<String> databases(String keyspace) {
-        List<String> found = new ArrayList<>();
-        for (Matcher line = DATABASE.matcher(keyspace); line.find(); ) {
-            found.add(line.group(1));
-        }
-        return found;
+        boolean first = functions.length == 0;
+        functions = payload;
+        target.all(List.<byte[][]>of(new byte[][] {
+            word("FUNCTION"), word("RESTORE"), payload, word(first ? "REPLACE" : "FLUSH")}));
+        return first ? 0 : 1;
     }
 
     private long pass(RespClient client, int pass) throws IOException {
-        long changed = 0;
-        for (String database : databases(((RespReply.Bulk) client.ask("INFO", "keyspace")).text())) {
-            client.ask("SELECT", database);
-            String cursor = "0";
-            do {
-                List<RespReply> page = ((RespReply.Array) client.ask("SCAN", cursor, "COUNT", KEYS_AT_ONCE)).items();
-                cursor = ((RespReply.Bulk) page.get(0)).text();
-                changed += copy(client, database, ((RespReply.Array) page.get(1)).items(), pass);
-            } while (!cursor.equals("0"));
-        }
-        return changed;
+        long total = keys + KeyScan.sizes(source, client).values().stream().mapToLong(Long::longValue).sum();
+        Progress progress = new Progress();
+        changedKeys = 0;
+        KeyScan.run(source, client, (database, page) -> {
+            long before = keys;
+            changedKeys += page.isEmpty() ? 0 : copy(client, Integer.toString(database), page, pass);
+            if (keys / REPORTED_KEYS > before / REPORTED_KEYS) {
+                out.accept("copy       " + progress.of(keys, total, "keys"));
+            }
+            return true;
+        });
+        return changedKeys;
     }
 
-    private long copy(RespClient client, String database, List<RespReply> names, int pass) throws IOException {
-        for (RespReply name : names) {
-            client.send(word("PTTL"), ((RespReply.Bulk) name).bytes());
-            client.send(word("DUMP"), ((RespReply.Bulk) name).bytes());
-        }
+    private long copy(RespClient client, String database, List<byte[]> names, int pass) throws IOException {
+        // PTTL needs the clock of this machine, which is read before the large values delay the replies.
+        boolean absolute = KeyScan.allows(client, "PEXPIRETIME", names.getFirst());
+        List<RespReply> times = KeyScan.each(source, client, absolute ? "PEXPIRETIME" : "PTTL", names);
+        long origin = absolute ? 0 : System.currentTimeMillis();
+        List<RespReply> values = KeyScan.each(source, client, "DUMP", names);
         List<byte[][]> commands = new ArrayList<>();
         commands.add(RespClient.words("SELECT", database));
-        for (RespReply name : names) {
-            byte[] key = ((RespReply.Bulk) name).bytes();
-            RespReply left = client.receive();
-            RespReply value = client.receive();
-            if (value instanceof RespReply.Error(String line)) {
-                throw new UserError("the source says: " + line);
-            }
-            if (value instanceof RespReply.Bulk(byte[] payload) && left instanceof RespReply.Int(long millis)) {
+        for (int i = 0; i < names.size(); i++) {
+            if (values.get(i) instanceof RespReply.Bulk(byte[] payload)) {
                 keys++;
-                long deadline = millis < 0 ? 0 : System.currentTimeMillis() + millis;
-                if (seen.isNew(hash(database, key), hash("", payload), deadline, pass)) {
-                    commands.add(new byte[][] {word("RESTORE"), key, word("" + deadline), payload, word("REPLACE"),
-                        word("ABSTTL")});
+                long millis = ((RespReply.Int) times.get(i)).value();
+                long deadline = millis < 0 ? 0 : origin + millis;
+                if (seen.isNew(hash(database, names.get(i)), hash("", payload), deadline, pass)) {
+                    commands.add(new byte[][] {word("RESTORE"), names.get(i), word("" + deadline), payload,
+                        word("REPLACE"), word("ABSTTL")});
                 }
             }
         }
@@ -153,7 +149,8 @@ public final class ScanCopy {
     /** Deletes what the source has no longer. */
     private long dropGone(int pass) throws IOException {
         long gone = 0;
-        for (String database : databases(target.info("keyspace"))) {
+        for (int index : KeyScan.sizes(target.info("keyspace")).keySet()) {
+            String database = Integer.toString(index);
             String cursor = "0";
             do {
                 List<RespReply> replies = target.all(List.of(RespClient.words("SELECT", database),

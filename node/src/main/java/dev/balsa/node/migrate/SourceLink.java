@@ -30,9 +30,11 @@ public final class SourceLink implements AutoCloseable {
     private static final int MARK_BYTES = 40;
     private static final String UNTIL_MARK = "$EOF:";
 
+    private final SourceAddress address;
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
+    private long copyBytes;
 
     /**
      * What it sends from now on.
@@ -44,12 +46,12 @@ public final class SourceLink implements AutoCloseable {
     public record Answer(boolean copy, String id, long offset) {}
 
     public SourceLink(SourceAddress address, Access access) throws IOException {
+        this.address = address;
         Socket plain = new Socket();
         try {
             plain.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
             plain.setSoTimeout(SILENCE_MILLIS);
-            socket = access.tls() == null ? plain
-                    : access.tls().getSocketFactory().createSocket(plain, address.host(), address.port(), true);
+            socket = access.secure(plain, address.host());
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream());
             if (!access.password().isEmpty()) {
@@ -61,18 +63,20 @@ public final class SourceLink implements AutoCloseable {
             // What it does not know of these it need not know.
             var _ = ask("REPLCONF", "listening-port", "0");
             var _ = ask("REPLCONF", "capa", "eof", "capa", "psync2");
+            // Without it Valkey writes an old format, and fails at the first field with a TTL.
+            var _ = ask("REPLCONF", "version", "9.0.0");
         } catch (IOException | RuntimeException e) {
             plain.close();
             throw e;
         }
     }
 
-    private static String good(String line) throws IOException {
+    private String good(String line) throws IOException {
         if (line.startsWith("-LOADING") || line.startsWith("-NOMASTERLINK") || line.startsWith("-MASTERDOWN")) {
             throw new IOException("the source says: " + line.substring(1));
         }
         if (line.startsWith("-")) {
-            throw new UserError("the source says: " + line.substring(1));
+            throw address.refusal(line.substring(1));
         }
         return line;
     }
@@ -148,6 +152,7 @@ public final class SourceLink implements AutoCloseable {
         }
         byte[] buffer = new byte[BUFFER_BYTES];
         long length = Long.parseLong(head.substring(1));
+        copyBytes = length;
         for (long done = 0; done < length; progress.accept(done)) {
             int read = in.read(buffer, 0, (int) Math.min(buffer.length, length - done));
             if (read < 0) {
@@ -156,6 +161,11 @@ public final class SourceLink implements AutoCloseable {
             into.write(buffer, 0, read);
             done += read;
         }
+    }
+
+    /** Returns the length of the copy that is being read; 0 if the source has not announced one. */
+    long copyBytes() {
+        return copyBytes;
     }
 
     /** All that comes before it closes the connection. */

@@ -26,7 +26,7 @@ final class SourceMasters implements AutoCloseable {
     private @Nullable RespClient client;
     private SourceAddress asked;
     private boolean alone;
-    private boolean saysMoments = true;
+    private String server = "";
 
     /** @param given any of its nodes */
     SourceMasters(SourceAddress given, Access access) {
@@ -61,13 +61,16 @@ final class SourceMasters implements AutoCloseable {
     private List<SourceMaster> ask(SourceAddress node) throws IOException {
         RespClient open = client;
         if (open == null) {
-            open = RespClient.open(node.toString(), access, TIMEOUT_MILLIS);
+            open = node.open(access, TIMEOUT_MILLIS);
             client = open;
             asked = node;
             // Everybody may ask that, whatever his rights are.
             open.send(RespClient.words("HELLO"));
             RespReply hello = open.receive();
-            saysMoments = !field(hello, "version").matches("[1-6][.].*");
+            if (hello instanceof RespReply.Error(String line) && line.startsWith("NOAUTH")) {
+                throw node.refusal("NOAUTH Authentication required.");
+            }
+            server = (field(hello, "server") + " " + field(hello, "version")).strip();
             if (!field(hello, "mode").equals("cluster")) {
                 alone = true;
                 close();
@@ -87,7 +90,12 @@ final class SourceMasters implements AutoCloseable {
 
     /** Whether its replicas hear until when keys live. Before version 7 it was how long, so nobody knows exactly. */
     boolean saysMoments() {
-        return saysMoments;
+        return !server.matches("redis [1-6][.].*");
+    }
+
+    /** Returns the product and its version, such as {@code valkey 9.1.0}; empty if HELLO is refused. */
+    String server() {
+        return server;
     }
 
     private static String field(RespReply hello, String name) {
@@ -135,7 +143,7 @@ final class SourceMasters implements AutoCloseable {
     void checkSettled(List<SourceMaster> masters) throws IOException {
         for (SourceMaster master : masters) {
             if (!master.isAlone()) {
-                try (RespClient one = RespClient.open(master.address().toString(), access, TIMEOUT_MILLIS)) {
+                try (RespClient one = master.address().open(access, TIMEOUT_MILLIS)) {
                     if (text(one.ask("CLUSTER", "NODES")).contains(" [")) {
                         throw new UserError("slots are moving at the source, from or to " + master.address()
                                 + ": wait until that has ended ('redis-cli --cluster fix' ends what was left)");

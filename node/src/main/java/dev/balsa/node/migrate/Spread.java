@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Has each group of the target take the commands that concern its keys. Used by one thread. */
 final class Spread implements AutoCloseable {
@@ -70,6 +72,7 @@ final class Spread implements AutoCloseable {
             switch (command.text(0).toUpperCase(Locale.ROOT)) {
                 case "DEL", "UNLINK" -> split(newEnd, newDatabase, command, command.text(0), 1);
                 case "MSET", "MSETNX" -> split(newEnd, newDatabase, command, "MSET", 2);
+                case "MSETEX" -> splitWithExpiry(newEnd, newDatabase, command);
                 default -> cross(newEnd, newDatabase, command);
             }
         }
@@ -97,6 +100,19 @@ final class Spread implements AutoCloseable {
                 batches.get(group).add(end, database, part.toArray(byte[][]::new));
             }
         }
+    }
+
+    /** The source has run it, so its condition held, and no part may test it again. */
+    private void splitWithExpiry(long newEnd, int newDatabase, Args command) {
+        add(newEnd, newDatabase);
+        List<byte[]> options = IntStream.range(keys.getLast() + 2, command.count())
+                .filter(i -> !command.is(i, "NX") && !command.is(i, "XX")).mapToObj(command::copy).toList();
+        keys.stream().collect(Collectors.groupingBy(key -> group(command, key))).forEach((group, own) -> {
+            List<byte[]> part = new ArrayList<>(List.of(Target.word("MSETEX"), Target.word("" + own.size())));
+            own.forEach(key -> part.addAll(List.of(command.copy(key), command.copy(key + 1))));
+            part.addAll(options);
+            batches.get(group).add(end, database, part.toArray(byte[][]::new));
+        });
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.balsa.node.migrate;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.Levels;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
@@ -32,6 +33,7 @@ public final class Target implements AutoCloseable {
     static final String PART = "copy-";
 
     private static final int TIMEOUT_MILLIS = 60_000;
+    private static final int DATABASES = 16;
     private static final String KEY = "balsa-migrate";
 
     private final String address;
@@ -215,6 +217,16 @@ public final class Target implements AutoCloseable {
         int colon = address.lastIndexOf(':');
         return new SourceLink(new SourceAddress(address.substring(0, colon),
                 Integer.parseInt(address.substring(colon + 1)), access.user(), access.tls() != null), access);
+    }
+
+    int databases() throws IOException {
+        return ask("CONFIG", "GET", "databases") instanceof RespReply.Array(var items) && items.size() == 2
+                && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
+    }
+
+    /** Whether one of its nodes is below a cluster level. */
+    boolean isBelowLevel(int level) throws IOException {
+        return !Levels.below(ClusterReport.ask(address, access), level).isEmpty();
     }
 
     /** A section of INFO. */

@@ -1,5 +1,6 @@
 package dev.balsa.node.mirror;
 
+import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -14,6 +15,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -49,6 +52,24 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
         boolean keeps;
         /** Whether it says what it has: not after SYNC, the older way. */
         boolean answers;
+
+        /** REPLCONF version, which Valkey sends. */
+        String version = "";
+
+        /** Whether it has the capability rdb-channel-repl, as Redis has since 8.0. */
+        boolean redis8;
+
+        /** Infers the dialect. A tool, which announces no port or takes only a copy, receives everything. */
+        RdbDialect dialect(String configured) {
+            if (port == 0 || copyOnly || keeps || !answers) {
+                return RdbDialect.REDIS_8_8;
+            }
+            RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*") ? RdbDialect.VALKEY_9
+                    : redis8 ? RdbDialect.REDIS_7_4 : RdbDialect.REDIS_7_0;
+            // Valkey states its version; Redis does not.
+            return !version.isEmpty() ? inferred : Arrays.stream(RdbDialect.values())
+                    .filter(dialect -> dialect.text().equals(configured)).findFirst().orElse(inferred);
+        }
     }
 
     private final Channel channel;
@@ -58,11 +79,17 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
     private final AtomicBoolean awake = new AtomicBoolean();
     private final RespDecoder decoder = new RespDecoder(RespLimits.DEFAULT);
     private final Args args = new Args();
+    private final RdbDialect dialect;
+    private final @Nullable DialectFilter filter;
+    private final Set<String> losses = new ConcurrentSkipListSet<>();
     private byte[] heard = {};
     private @Nullable FullCopy copy;
     private long copied;
     private volatile boolean begun;
     private volatile boolean cut;
+
+    /** Whether it has not yet acknowledged the copy. */
+    private volatile boolean loading;
     private volatile long position;
     private volatile long acknowledged;
     private volatile long heardNanos = System.nanoTime();
@@ -70,7 +97,10 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
     private long softSinceNanos;
 
     /** @param gone told when the connection has ended */
-    Follower(Channel channel, EffectStream stream, Greeting greeting, Consumer<StreamReader> gone) {
+    Follower(Channel channel, EffectStream stream, Greeting greeting, RdbDialect dialect,
+            Consumer<StreamReader> gone) {
+        this.dialect = dialect;
+        filter = dialect == RdbDialect.REDIS_8_8 ? null : new DialectFilter(dialect, this::lost);
         this.channel = channel;
         this.stream = stream;
         this.greeting = greeting;
@@ -78,6 +108,19 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
     }
 
     // -- for any thread -------------------------------------------------------------------------------------------
+
+    @Override
+    public RdbDialect dialect() {
+        return dialect;
+    }
+
+    @Override
+    public void lost(String feature) {
+        if (losses.add(feature)) {
+            LOG.warn("{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
+                    + " repl-dialect and start its replication again", this, feature, dialect.text());
+        }
+    }
 
     @Override
     public long position() {
@@ -147,6 +190,7 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
                 return;
             }
             copy = of;
+            loading = greeting.answers;
             begin(line);
         });
     }
@@ -200,8 +244,9 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
         long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardNanos) : 0;
         String at = String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
         return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
-                + (!begun ? "wait_bgsave" : copy != null ? "send_bulk" : "online") + ",offset=" + acknowledged
-                + ",lag=" + lag;
+                + (!begun ? "wait_bgsave" : copy != null || loading ? "send_bulk" : "online") + ",offset="
+                + acknowledged + ",lag=" + lag
+                + (losses.isEmpty() ? "" : ",dialect=" + dialect.text() + ",without=" + String.join("+", losses));
     }
 
     // -- sending --------------------------------------------------------------------------------------------------
@@ -240,6 +285,11 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
         if (bytes > 0) {
             if (of == null) {
                 position = from + bytes;
+                if (filter != null && !filter.filter(piece)) {
+                    piece.release();
+                    stream.restart("a change cannot be written in the dialect " + dialect.text());
+                    return false;
+                }
             } else {
                 copied += bytes;
             }
@@ -283,6 +333,7 @@ final class Follower extends ChannelInboundHandlerAdapter implements StreamReade
         while (length > 0) {
             if (args.count() >= 3 && args.is(0, "REPLCONF") && args.is(1, "ACK")) {
                 acknowledged = Long.parseLong(args.text(2));
+                loading = false;
                 heardNanos = System.nanoTime();
             }
             at += length;

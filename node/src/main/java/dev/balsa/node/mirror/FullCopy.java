@@ -51,7 +51,8 @@ final class FullCopy {
      *
      * @param changes what the stream has up to the next moment
      */
-    static FullCopy write(List<HostedGroup.View> views, byte[] changes, Place place, int readers) throws IOException {
+    static FullCopy write(List<HostedGroup.View> views, byte[] changes, Place place, List<StreamReader> readers)
+            throws IOException {
         long bytes = views.stream().mapToLong(HostedGroup.View::usedBytes).sum() * (views.size() > 1 ? 2 : 1);
         ArrayDeque<HostedGroup.View> left = new ArrayDeque<>(views);
         SequencedMap<String, byte[]> sources = sources(views);
@@ -66,6 +67,7 @@ final class FullCopy {
                     files.add(file);
                     RdbWriter.write(view.data(), file, RdbSaveOptions
                             .plain(System.currentTimeMillis() / 1000, view.usedBytes()).withFields(sources)
+                            .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
                             .withProgress(new Pace(file, place.bytesPerSecondMax())));
                     file.position(0);
                 }
@@ -77,7 +79,7 @@ final class FullCopy {
                 RdbMerge.write(parts, sources, whole, new Pace(whole, place.bytesPerSecondMax()));
                 files.add(whole);
             }
-            return new FullCopy(files.removeLast(), changes, readers);
+            return new FullCopy(files.removeLast(), changes, readers.size());
         } finally {
             for (FileChannel file : files) {
                 file.close();

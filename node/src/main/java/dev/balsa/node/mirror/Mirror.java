@@ -60,6 +60,7 @@ public final class Mirror {
     private volatile long timeoutNanos;
     private volatile long pingSeconds;
     private volatile long keptNanos;
+    private volatile String dialect = "auto";
 
     /**
      * @param groups of this node; may still grow until the first connection comes
@@ -79,6 +80,10 @@ public final class Mirror {
         });
         settings.onChange("repl-backlog-ttl", value -> {
             keptNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("repl-dialect", value -> {
+            dialect = value;
             return null;
         });
         settings.onChange("repl-timeout", value -> {
@@ -268,8 +273,10 @@ public final class Mirror {
                 case "ip-address" -> greeting.host = value.replaceAll("[^\\w.:%\\[\\]-]", "?");
                 case "rdb-only" -> greeting.copyOnly = !value.equals("0");
                 case "balsa-keeps" -> greeting.keeps = !value.equals("0");
-                case "capa", "version", "ack", "getack" -> {
-                    // All are served alike.
+                case "capa" -> greeting.redis8 |= value.equalsIgnoreCase("rdb-channel-repl");
+                case "version" -> greeting.version = value;
+                case "ack", "getack" -> {
+                    // They mean nothing before PSYNC.
                 }
                 case "rdb-filter-only" -> {
                     if (!value.isEmpty()) {
@@ -313,7 +320,7 @@ public final class Mirror {
         Channel channel = client.peer().channel();
         Follower.Greeting greeting = greeting(channel);
         greeting.answers = answers;
-        Follower follower = new Follower(channel, stream, greeting, this::left);
+        Follower follower = new Follower(channel, stream, greeting, greeting.dialect(dialect), this::left);
         follower.limit(limit);
         var _ = channel.pipeline().addBefore(channel.pipeline().lastContext().name(), "follower", follower);
         take(follower, id, offset == null ? -1 : offset);
@@ -373,7 +380,7 @@ public final class Mirror {
             }
         }
         writes = true;
-        return List.copyOf(waiting);
+        return waiting.stream().filter(follower -> follower.dialect() == waiting.getFirst().dialect()).toList();
     }
 
     private void copy() {
@@ -421,7 +428,7 @@ public final class Mirror {
             views.forEach(HostedGroup.View::close);
             return true;
         }
-        FullCopy copy = FullCopy.write(views, changes, place, copied.size());
+        FullCopy copy = FullCopy.write(views, changes, place, copied);
         copied.forEach(follower -> follower.begin(copy, id));
         return true;
     }

@@ -1,5 +1,6 @@
 package dev.balsa.node.mirror;
 
+import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proxy.front.FrontSettings.OutputLimit;
 
 /** Who is sent a copy of everything, or each change, or both. Thread-safe. */
@@ -52,4 +53,12 @@ interface StreamReader {
     default String state() {
         return "";
     }
+
+    /** What it can read. */
+    default RdbDialect dialect() {
+        return RdbDialect.REDIS_8_8;
+    }
+
+    /** Its data lack a feature that its dialect does not have. */
+    default void lost(String feature) {}
 }

@@ -1,6 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.cluster.LeadNews;
+import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
@@ -75,10 +76,11 @@ record BalsaCommands(NodeState node, Settings settings) {
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(22);
+        reply.map(23);
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
         number(reply, "level", node.level().number());
+        number(reply, "level-max", NodeLevel.NEWEST);
         number(reply, "behind", node.isBehind() ? 1 : 0);
         number(reply, "first-groups", node.firstSlots().groups());
         text(reply, "moving", String.join("\n", node.moves()));

@@ -98,6 +98,10 @@ final class Batch {
         entry.as72();
     }
 
+    void level3() {
+        entry.level3();
+    }
+
     /** What request {@code i} has asked for; its entry has {@code words}. */
     Args asked(int i, Args words) {
         return longWrite != null && i == longAt ? longWrite.args : words;

@@ -1,10 +1,14 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.RaftGroup;
+import io.netty.channel.EventLoop;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +23,15 @@ final class EntryForm {
     /** The entries of the first version. */
     private static final int FIRST = 1;
 
+    private static final List<String> LEVEL_3_COMMANDS =
+            Commands.TABLE.all().stream().filter(Command::needsLevel3).map(command -> command.spec().name()).toList();
+    private static final long LEVEL_POLL_MILLIS = 200;
+
     private final EntryRunner runner;
     private final Executor executor;
     private final GroupEnvironment environment;
     private boolean understood;
+    private @Nullable HousekeepingTimer levelTimer;
     private int lowest;
     private boolean asking;
     /** Whether the members have been asked since this replica leads. */
@@ -38,7 +47,8 @@ final class EntryForm {
 
     /** Which entries this replica says that it can read. Any thread may ask. */
     int own() {
-        return environment.heldBack().isEmpty() ? EntryHeader.READS : FIRST;
+        return !environment.heldBack().isEmpty() ? FIRST
+                : environment.allowsLevel3() ? EntryHeader.READS : EntryHeader.READS_LEVEL_3 - 1;
     }
 
     /** Whether it may write every kind of entry because nobody else has to read them. */
@@ -55,8 +65,51 @@ final class EntryForm {
         return understood;
     }
 
+    /** Sets the flags that every member understands. */
+    void mark(Batch batch, RaftGroup log) {
+        if (isAs72(log)) {
+            batch.as72();
+        }
+        if (isLevel3(log)) {
+            batch.level3();
+        }
+    }
+
+    private boolean isLevel3(RaftGroup log) {
+        return runner.keyspace().scripts().isLevel3()
+                || (log.leadsAlone() ? own() : lowest) >= EntryHeader.READS_LEVEL_3;
+    }
+
+    /**
+     * This replica leads. It polls the members until all are at level 3, and then records that in an entry, so that a
+     * later leader needs no answer from a member that is down.
+     */
+    void start(@Nullable RaftGroup log, EventLoop loop, Runnable appendEntry) {
+        if (log == null) {
+            return;
+        }
+        if (isAs72(log) && !isLevel3(log) && own() >= EntryHeader.READS_LEVEL_3) {
+            ask(log);
+        }
+        levelTimer = new HousekeepingTimer(loop, () -> {
+            if (!isLevel3(log)) {
+                ask(log, own() >= EntryHeader.READS_LEVEL_3 ? 0 : Long.MAX_VALUE);
+                return LEVEL_POLL_MILLIS;
+            }
+            if (!runner.keyspace().scripts().isLevel3() && !log.leadsAlone()) {
+                appendEntry.run();
+            }
+            return HousekeepingTimer.NEVER;
+        });
+        levelTimer.changed();
+    }
+
     private void ask(RaftGroup log) {
-        if (!asking && System.nanoTime() - askedNanos > BELIEVED_NANOS) {
+        ask(log, BELIEVED_NANOS);
+    }
+
+    private void ask(RaftGroup log, long believedNanos) {
+        if (!asking && System.nanoTime() - askedNanos > believedNanos) {
             asking = true;
             var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
                 asking = false;
@@ -73,6 +126,11 @@ final class EntryForm {
      * have other data.
      */
     String refusal(CommandSpec spec, @Nullable RaftGroup log) {
+        if (log != null && !isLevel3(log) && LEVEL_3_COMMANDS.contains(spec.name()) && log.leadership().isLeader()) {
+            return own() < EntryHeader.READS_LEVEL_3
+                    ? "ERR '" + spec.name() + "' needs cluster level 3: run 'balsa cluster level 3'"
+                    : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
+        }
         if (log == null || lowest >= EntryHeader.READS || !spec.has(CommandFlag.NOSCRIPT) || asksNobody(log)) {
             return "";
         }
@@ -117,6 +175,9 @@ final class EntryForm {
 
     /** This replica leads no longer. */
     void stop() {
+        if (levelTimer != null) {
+            levelTimer.close();
+        }
         understood = false;
         lowest = 0;
         asked = false;

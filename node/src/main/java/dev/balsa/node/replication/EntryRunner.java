@@ -219,10 +219,7 @@ public final class EntryRunner {
         entry.wrap(data);
         logMillis = Math.max(logMillis, entry.leaderMillis());
         keyspace.time(logMillis, logMillis);
-        scripting.as72(entry.isAs72());
-        if (entry.isAs72()) {
-            keyspace.scripts().seeAs72();
-        }
+        scripting.beginEntry(entry, keyspace.scripts());
         keyspace.longCommand().beginEntry(term);
         ready.beginEntry(term);
     }
@@ -420,7 +417,7 @@ public final class EntryRunner {
             return true;
         }
         reply.reset();
-        scripting.as72(true);
+        scripting.beginRead();
         reply.protocol(request.protocol()).limit(READ_MAX_BYTES);
         Call on = with(readArgs);
         reach.answers(request, false);
@@ -582,7 +579,7 @@ public final class EntryRunner {
         if (mayWait) {
             on.mayWait();
         }
-        Command command = Commands.TABLE.find(on.args());
+        Command command = scripting.commands().find(on.args());
         if (command == null) {
             reply.error("ERR unknown command '" + on.args().text(0) + "'");
             return;

@@ -48,4 +48,9 @@ public interface GroupEnvironment extends ScriptSettings {
 
     /** What this node's configuration says of settings that all replicas share. */
     EncodingLimits encodingLimits();
+
+    /** Whether this node is at cluster level 3. Any thread may ask. */
+    default boolean allowsLevel3() {
+        return true;
+    }
 }

@@ -43,7 +43,7 @@ public final class GroupOnlookers {
         public void run(Command command, Call call) {
             first.run(new Command(command.spec(), command.word(), inner -> second.run(command, inner),
                     command.subcommands(), command.refusal(), command.events(), command.export(),
-                    command.runsScript()), call);
+                    command.runsScript(), command.needsLevel3()), call);
         }
 
         @Override

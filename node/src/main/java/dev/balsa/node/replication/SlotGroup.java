@@ -308,9 +308,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             // These reads follow writes that are still on their way: an empty entry keeps their place.
             batch.tick();
         }
-        if (form.isAs72(log())) {
-            batch.as72();
-        }
+        form.mark(batch, log());
         long millis = clock.nowMillis();
         inFlight.propose(log(), batch, batch.finish(millis, seeds.next()), millis, reads.unanswered());
     }
@@ -409,7 +407,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         leads = true;
         runner.answers(true);
         timer.changed();
-        var _ = raft != null && form.isAs72(raft);
+        form.start(raft, loop, this::tick);
         shareSettings();
         if (!keyspace().waiters().isEmpty() || !keyspace().longCommand().isEmpty()) {
             // The first entry of the term ends their waiting, and what its leader has left half done.

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** A group's snapshot on disk: one RDB file that redis-server loads too; what only Balsa needs stands in AUX fields. */
 public final class SnapshotFiles {
@@ -34,6 +35,7 @@ public final class SnapshotFiles {
     private static final String SCRIPTS = "balsa-scripts";
     /** There if an entry has said that commands have the effects of Redis 7.2 throughout. */
     private static final String AS_7_2 = "balsa-as-7.2";
+    private static final String LEVEL_3 = "balsa-level-3";
     private static final String STOP_LEASE = "balsa-stop-lease";
     private static final String GROUPS = "balsa-groups";
     private static final String SOURCE = "balsa-source";
@@ -79,14 +81,7 @@ public final class SnapshotFiles {
         if (view.loans().length > 0) {
             fields.put(LOANS, view.loans());
         }
-        byte[] scripts = view.scripts().toBytes();
-        if (scripts.length > 0) {
-            fields.put(SCRIPTS, scripts);
-        }
-        if (view.scripts().seenAs72()) {
-            fields.put(AS_7_2, new byte[] {'1'});
-        }
-        fields.put(SharedSettings.SCRIPTS_FIELD, SharedSettings.toField(view.scripts().limits()));
+        putScriptState(view, fields);
         try (FileChannel channel = FileChannel.open(
                 directory.resolve(FILE),
                 StandardOpenOption.CREATE,
@@ -103,6 +98,20 @@ public final class SnapshotFiles {
                             new Pace(channel, options.bytesPerSecondMax())));
             channel.force(true);
         }
+    }
+
+    private static void putScriptState(Snapshot view, Map<String, byte[]> fields) {
+        byte[] scripts = view.scripts().toBytes();
+        if (scripts.length > 0) {
+            fields.put(SCRIPTS, scripts);
+        }
+        if (view.scripts().seenAs72()) {
+            fields.put(AS_7_2, new byte[] {'1'});
+        }
+        if (view.scripts().isLevel3()) {
+            fields.put(LEVEL_3, new byte[] {'1'});
+        }
+        fields.put(SharedSettings.SCRIPTS_FIELD, SharedSettings.toField(view.scripts().limits()));
     }
 
     /** @param compress whether long strings are compressed */
@@ -166,6 +175,8 @@ public final class SnapshotFiles {
                 keyspace.loans().restore(value);
             } else if (name.equals(AS_7_2)) {
                 keyspace.scripts().seeAs72();
+            } else if (name.equals(LEVEL_3)) {
+                keyspace.scripts().raiseToLevel3();
             } else if (name.equals(SCRIPTS)) {
                 keyspace.scripts().restore(value);
             } else if (name.equals(LongCommand.FIELD)) {

@@ -25,10 +25,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * A 128-bit digest of what clients can see of keys, however they are kept and in whatever order the members of a set
@@ -46,6 +48,8 @@ public record ContentDigest(long high, long low, long keys) {
     private static final long P1 = 0xbb67_ae85_84ca_a73bL;
     private static final long P2 = 0x243f_6a88_85a3_08d3L;
     private static final int OWN_DEADLINE_BYTES = 8;
+    private static final int HLL_HEADER_BYTES = 16;
+    private static final byte[] HLL_MAGIC = {'H', 'Y', 'L', 'L'};
 
     /**
      * The digests of the keys of parts of all slots, each with all functions; reads the view to its end.
@@ -85,6 +89,19 @@ public record ContentDigest(long high, long low, long keys) {
         return digests;
     }
 
+    /** Visits each library and each key, without what Redis does not replicate; reads the view to its end. */
+    static void forEachReplicated(Snapshot snapshot, boolean exact, Consumer<KeyDigest> visitor) {
+        snapshot.scripts().libraries().forEach((name, code) -> visitor.accept(
+                new KeyDigest(() -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
+        snapshot.forEach((database, entry) -> {
+            byte[] key = key(entry);
+            visitor.accept(new KeyDigest(() -> "'" + KeyDigest.shown(key) + "' in database " + database,
+                    Slots.slot(key, 0, key.length), entry.type().shown(), bytes(key) + database,
+                    new Value(entry, exact, true, snapshot.logMillis()).hash(),
+                    exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis())));
+        });
+    }
+
     private static ContentDigest of(long hash, int keys) {
         long[] sum = new long[2];
         add(sum, hash);
@@ -99,7 +116,7 @@ public record ContentDigest(long high, long low, long keys) {
         long deadline = exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis());
         long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
         state = fold(fold(state ^ deadline, P2) ^ bytes(key), P1);
-        return fold(state ^ new Value(entry, exact, now).hash(), P0);
+        return fold(state ^ new Value(entry, exact, false, now).hash(), P0);
     }
 
     /** That of both together, which have no key in common. */
@@ -129,12 +146,14 @@ public record ContentDigest(long high, long low, long keys) {
     private static final class Value {
         private final EntryView entry;
         private final boolean exact;
+        private final boolean replicatedOnly;
         private final long now;
         private final StringView view;
         private final byte[] digits = new byte[Decimal.LENGTH_MAX];
         private long state = P2;
 
-        Value(EntryView entry, boolean exact, long now) {
+        Value(EntryView entry, boolean exact, boolean replicatedOnly, long now) {
+            this.replicatedOnly = replicatedOnly;
             this.entry = entry;
             this.exact = exact;
             this.now = now;
@@ -143,8 +162,7 @@ public record ContentDigest(long high, long low, long keys) {
 
         long hash() {
             switch (entry.type()) {
-                case STRING -> next(text(entry.isInteger() ? view.number(entry.integer())
-                        : view.bytes(entry.valueOffset(), entry.valueLength())));
+                case STRING -> string();
                 case LIST -> list();
                 case SET -> set();
                 case HASH -> fields();
@@ -168,6 +186,18 @@ public record ContentDigest(long high, long low, long keys) {
         private long text(StringView of) {
             return of.isNumber() ? Xxh3.hash(MemorySegment.ofArray(digits), 0, Decimal.write(of.number(), digits))
                     : Xxh3.hash(of.memory(), of.offset(), of.byteLength());
+        }
+
+        /** PFCOUNT caches its result in the header of a HyperLogLog, and Balsa does not. */
+        private void string() {
+            if (entry.isInteger()) {
+                next(text(view.number(entry.integer())));
+                return;
+            }
+            int skipped = replicatedOnly && entry.valueLength() >= HLL_HEADER_BYTES
+                    && Arrays.equals(view.bytes(entry.valueOffset(), HLL_MAGIC.length).copy(), HLL_MAGIC)
+                    ? HLL_HEADER_BYTES : 0;
+            next(text(view.bytes(entry.valueOffset() + skipped, entry.valueLength() - skipped)));
         }
 
         private void list() {
@@ -286,7 +316,7 @@ public record ContentDigest(long high, long low, long keys) {
         private void group(Stream stream, StreamGroup group) {
             next(bytes(group.name()));
             next(group.last());
-            if (exact) {
+            if (exact && !replicatedOnly) {
                 next(group.entriesRead());
             }
             IdMap pending = group.pending();
@@ -294,12 +324,13 @@ public record ContentDigest(long high, long low, long keys) {
                 StreamId id = new StreamId(pending.ms(place), pending.seq(place));
                 if (exact || stream.has(id)) {
                     next(id);
-                    next(group.deliveredAt(place));
-                    next(group.deliveries(place));
-                    next(bytes(group.owner(place).name()));
+                    // Redis does not replicate a read of the history, which changes these.
+                    next(replicatedOnly ? 0 : group.deliveredAt(place));
+                    next(replicatedOnly ? 0 : group.deliveries(place));
+                    next(bytes(group.ownerName(place)));
                 }
             }
-            for (int i = 0; i < group.consumers(); i++) {
+            for (int i = 0; i < group.consumers() && !replicatedOnly; i++) {
                 StreamConsumer consumer = group.consumer(i);
                 with(bytes(consumer.name()));
             }

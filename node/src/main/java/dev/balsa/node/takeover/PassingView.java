@@ -30,7 +30,6 @@ final class PassingView implements Snapshot {
     private final Snapshot held;
     private final long[] sizes;
     private final long[] sizesWithDeadline;
-    private boolean fieldDeadlines;
 
     /**
      * Reads the dump once, so that what is wrong with it is known.
@@ -45,7 +44,6 @@ final class PassingView implements Snapshot {
         sizesWithDeadline = new long[sizes.length];
         keyspace.timeOfLoading(0);
         DumpSlices.read(dump, hearer, view -> {
-            fieldDeadlines |= view.hasFieldDeadlines();
             view.scripts().libraries().values().forEach(keyspace.scripts()::library);
             view.forEach((database, entry) -> {
                 if (isNamed(entry)) {
@@ -59,7 +57,6 @@ final class PassingView implements Snapshot {
         changes.load(keyspace, hearer);
         keyspace.time(0, 0);
         held = keyspace.snapshot();
-        fieldDeadlines |= held.hasFieldDeadlines();
     }
 
     private boolean isNamed(EntryView entry) {
@@ -114,11 +111,6 @@ final class PassingView implements Snapshot {
     @Override
     public long sizeWithDeadline(int database) {
         return sizesWithDeadline[database] + held.sizeWithDeadline(database);
-    }
-
-    @Override
-    public boolean hasFieldDeadlines() {
-        return fieldDeadlines;
     }
 
     // -- what no file has beside its keys -------------------------------------------------------------------------

@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -161,6 +162,11 @@ public final class Staging implements AutoCloseable {
      */
     public List<ContentDigest> contents(List<BitSet> slots, boolean exact) {
         return ContentDigest.of(view, slots, exact);
+    }
+
+    /** Visits what a replica of Redis would have of each key and library. Instead of {@link #forEach}. */
+    public void forEachDigest(boolean exact, Consumer<KeyDigest> visitor) {
+        ContentDigest.forEachReplicated(view, exact, visitor);
     }
 
     /** Returns the digest of each key and each function library, by name. Instead of {@link #forEach}. */

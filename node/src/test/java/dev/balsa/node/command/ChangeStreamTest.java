@@ -135,6 +135,9 @@ class ChangeStreamTest {
 
     private List<String> nextWrite() {
         if (random.nextInt(5) == 0) {
+            return PeerCommands.template(random);
+        }
+        if (random.nextInt(5) == 0) {
             String line = Pattern.compile("[#~?]").matcher(NEWER_WRITES.get(random.nextInt(NEWER_WRITES.size())))
                     .replaceAll(hole -> switch (hole.group()) {
                         case "#" -> "" + random.nextInt(4);
@@ -220,7 +223,10 @@ class ChangeStreamTest {
                 }
                 int before = stream.length();
                 int allowed = 300 + 10 * (request.toString().length() + engine.call(request).shown().length());
-                if (stream.length() - before > allowed) {
+                // Older followers lack these operations, so the effect is the result that they store.
+                boolean storesResult = request.toString()
+                        .matches("(?is).(bitop, (diff|andor|one).*|z.*aggregate, count.*)");
+                if (stream.length() - before > allowed && !storesResult) {
                     tooLarge.putIfAbsent(request.getFirst(), request + ": " + (stream.length() - before) + " bytes");
                 }
             }

@@ -148,9 +148,9 @@ class CommandTableTest {
         }
         assertThat(more).containsExactly("client|no-touch", "client|setinfo", "cluster|cancelslotmigrations",
                 "cluster|getslotmigrations", "cluster|migrateslots", "cluster|migration", "cluster|myshardid", "delex",
-                "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire",
-                "hpexpireat", "hpexpiretime", "hpttl", "hsetex", "httl", "msetex", "script|show", "waitaof", "xackdel",
-                "xdelex");
+                "delifeq", "digest", "hexpire", "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire",
+                "hpexpireat", "hpexpiretime", "hpttl", "hsetex", "httl", "increx", "msetex",
+                "script|show", "waitaof", "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
     }
 
     @Integration

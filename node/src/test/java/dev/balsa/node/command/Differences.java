@@ -88,6 +88,11 @@ final class Differences {
                             "geosearch"),
                     asked -> Payload.sameDistances(asked.our, asked.their)),
             new Difference(
+                    "BITCOUNT takes a start without an end, as in Valkey",
+                    List.of("bitcount"),
+                    asked -> asked.request.size() == 3 && asked.our instanceof Reply.Whole
+                            && asked.their.equals(new Reply.Failure(CommandError.SYNTAX))),
+            new Difference(
                     "ZRANK has an option since 7.2",
                     List.of("zrank", "zrevrank"),
                     asked -> asked.request.size() == 4 && asked.our.equals(new Reply.Failure(CommandError.SYNTAX))),

@@ -22,10 +22,19 @@ public final class RandomRequests {
     private static final List<Command> COMMANDS = commands();
 
     private final Random random;
+    private final List<CommandSpec> commands;
+    private final boolean longTimes;
     private int countAt;
 
     public RandomRequests(long seed) {
+        this(seed, COMMANDS.stream().map(Command::spec).toList(), false);
+    }
+
+    /** @param longTimes whether TTLs and idle times are so long that two servers agree on them */
+    RandomRequests(long seed, List<CommandSpec> commands, boolean longTimes) {
         random = new Random(seed);
+        this.commands = commands;
+        this.longTimes = longTimes;
     }
 
     private static List<Command> commands() {
@@ -45,7 +54,7 @@ public final class RandomRequests {
 
     /** The next request. */
     public List<String> next() {
-        CommandSpec spec = COMMANDS.get(random.nextInt(COMMANDS.size())).spec();
+        CommandSpec spec = commands.get(random.nextInt(commands.size()));
         List<String> words = new ArrayList<>(List.of(spec.name().split("\\|", 2)));
         int named = words.size();
         countAt = -1;
@@ -85,6 +94,10 @@ public final class RandomRequests {
     }
 
     private void addOne(CommandSpec spec, Argument argument, List<String> words) {
+        if (longTimes && argument.name().matches("seconds|milliseconds|ttl|ms|min-idle-time")) {
+            words.add(one("0", "-1", "x", "1000000", "2000000", "3000000", "4000000", "5000000"));
+            return;
+        }
         switch (argument.type()) {
             case PURE_TOKEN -> words.add(argument.token());
             case ONEOF -> add(spec, List.of(argument.arguments().get(random.nextInt(argument.arguments().size()))), words);

@@ -51,7 +51,8 @@ class SyntaxTest {
         assertThat(docs.toString()).contains("history");
         RespReply history = items(items(docs).get(1)).get(indexOf(items(items(docs).get(1)), "history") + 1);
         assertThat(items(history).stream().map(entry -> text(items(entry).get(0)) + " " + text(items(entry).get(1))))
-                .containsExactly("2.6.12 Takes NX, XX, EX, PX.", "6.0.0 Takes KEEPTTL.", "6.2.0 Takes GET, EXAT, PXAT.");
+                .containsExactly("2.6.12 Takes NX, XX, EX, PX.", "6.0.0 Takes KEEPTTL.", "6.2.0 Takes GET, EXAT, PXAT.",
+                        "8.4.0 Takes IFEQ, IFNE, IFDEQ, IFDNE.");
     }
 
     @Integration
@@ -72,6 +73,8 @@ class SyntaxTest {
             theirs.computeIfPresent(
                     flush, (_, known) -> known.replace("[name, async, type, oneof", "[name, flush-type, type, oneof"));
         }
+        // Later versions list the operations.
+        theirs.remove("bitop");
         Map<String, String> ours = new TreeMap<>();
         arguments(docs(), ours);
         List<String> wrong = new ArrayList<>();
@@ -137,7 +140,9 @@ class SyntaxTest {
         if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
             return text(reply);
         }
-        return items.stream().map(SyntaxTest::plain).toList().toString();
+        // Redis 7.0 lacks the arguments of later versions.
+        return items.stream().map(SyntaxTest::plain)
+                .filter(item -> !item.matches("\\[name, [^\\[]*since, (7[.][2-9]|[89]).*")).toList().toString();
     }
 
     private static String shown(String line) {

@@ -2,6 +2,7 @@ package dev.balsa.node.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.front.FrontSettings.OutputLimit;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,8 @@ class EffectStreamTest {
 
     private final EffectStream stream = new EffectStream();
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final Follower follower = new Follower(channel, stream, new Follower.Greeting(), stream::remove);
+    private final Follower follower = new Follower(channel, stream, new Follower.Greeting(), RdbDialect.REDIS_8_8,
+                stream::remove);
 
     @Test
     void what_a_group_writes_behind_its_view_comes_behind_the_place_of_the_copy() {

@@ -2,6 +2,7 @@ package dev.balsa.node.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
 import dev.balsa.node.cli.error.UserError;
@@ -99,7 +100,8 @@ class MirrorTest {
             assertThat(follower.ask("FUNCTION", "LIST").toString()).contains("one");
             balsa.ask("SAVE");
             assertThat(digest(follower)).isEqualTo(digestOfDump());
-            assertThat(balsa.ask("INFO", "replication").toString()).contains("redis_followers:1", "state=online");
+            await().untilAsserted(() -> assertThat(balsa.ask("INFO", "replication").toString())
+                    .contains("redis_followers:1", "state=online"));
         } finally {
             node.stop();
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Scripts store what every member of their group would store, also one of an older version. */
 class EntryFormTest extends LoopSteps {
     private static final MemberFormats OLD = new MemberFormats(EntryHeader.READS_PARTS, true);
-    private static final MemberFormats NEW = new MemberFormats(EntryHeader.READS, true);
+    private static final MemberFormats NEW = new MemberFormats(EntryHeader.READS_LARGE_MOVES, true);
     private static final MemberFormats NOT_HEARD = new MemberFormats(EntryHeader.READS, false);
 
     private final SlotGroup group = new SlotGroup("g0",
@@ -48,6 +48,27 @@ class EntryFormTest extends LoopSteps {
         assertThat(stored()).isEqualTo("0.10000000000000001");
         leadAgain(NEW);
         assertThat(stored()).isEqualTo("0.1");
+    }
+
+    @Test
+    void level_3_begins_when_every_member_has_it_and_outlasts_a_silent_member() {
+        lead(group);
+        stored();
+        leadAgain(NOT_HEARD);
+        stored();
+        assertThat(group.keyspace().scripts().isLevel3()).isFalse();
+
+        // The leader notices by itself, and records it without a client's write.
+        onLoop(() -> raft.formats = new MemberFormats(EntryHeader.READS_LEVEL_3, true));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        onLoop(() -> {
+            ScriptedRaft.Proposed next = raft.proposed.remove();
+            group.apply(++index, term, next.entry(), next.proposal());
+        });
+        leadAgain(NOT_HEARD);
+        submit(Args.of("INCREX", "n"));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        assertThat(group.keyspace().scripts().isLevel3()).isTrue();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.balsa.node.replication;
 
+import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.MemberFormats;
@@ -18,7 +19,8 @@ final class ScriptedRaft implements RaftGroup {
     final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
     final ArrayDeque<ReadDone> rounds = new ArrayDeque<>();
     boolean alone;
-    MemberFormats formats = new MemberFormats(Integer.MAX_VALUE, true);
+    /** The members stay below level 3, so that the leader proposes nothing by itself. */
+    MemberFormats formats = new MemberFormats(EntryHeader.READS_LEVEL_3 - 1, true);
 
     @Override
     public String name() {

@@ -53,6 +53,9 @@ final class SelectorDraft {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*" -> keys(true);
             case "resetkeys" -> keys(false);
+            case "alldbs" -> {
+                // Valkey writes it for a user without limits on databases, and Balsa has no such limits.
+            }
             case "allchannels", "&*" -> channels(true);
             case "resetchannels" -> channels(false);
             case "allcommands", "+@all" -> commands(true);

@@ -11,7 +11,8 @@ package dev.balsa.proto.log;
  *               8 = whether a script that runs for long may write: BALSA VERDICT id GO | KILL. Heard as soon as it is
  *                   committed, for the script stands before it.
  *               16 = the group's slots have changed: bytes 28 to 31 count,
- *               32 = senders have numbered commands of this entry: there are runs.
+ *               32 = senders have numbered commands of this entry: there are runs,
+ *               64 = the group is at level 3 from this entry on: it has the commands of Redis 8.8 and Valkey 9.1.
  *               Whoever does not know a flag must not go on with the log.
  *  2  2  count of runs of numbered commands
  *  4  4  CRC32C of everything from byte 8 on
@@ -28,7 +29,7 @@ package dev.balsa.proto.log;
 public final class EntryHeader {
     public static final int VERSION = 1;
     /** Which entries this program can read; counts up with each new version or flag. 1: neither of the next two. */
-    public static final int READS = 8;
+    public static final int READS = 9;
     /** From here on programs know {@link #PARTS}. */
     public static final int READS_PARTS = 2;
     /** From here on programs know {@link #AS_7_2}. */
@@ -43,6 +44,9 @@ public final class EntryHeader {
     public static final int READS_LOANS = 7;
     /** From here on programs know BALSA SLOTRUN, which needs no flag. */
     public static final int READS_LARGE_MOVES = 8;
+    /** From here on programs know {@link #LEVEL_3}. */
+    public static final int READS_LEVEL_3 = 9;
+
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands wait. */
@@ -57,8 +61,11 @@ public final class EntryHeader {
     static final int SLOTS = 16;
     /** The flag of entries with commands that their senders have numbered. */
     static final int SENDERS = 32;
+    /** The flag of entries of a group that is at cluster level 3. */
+    static final int LEVEL_3 = 64;
+
     /** All flags that this program knows. */
-    static final int KNOWN = WAITS | PARTS | VERDICT | AS_7_2 | SLOTS | SENDERS;
+    static final int KNOWN = WAITS | PARTS | VERDICT | AS_7_2 | SLOTS | SENDERS | LEVEL_3;
     public static final int RUNS_AT = 2;
     public static final int RUN_BYTES = 16;
     public static final int CHECKSUM_AT = 4;

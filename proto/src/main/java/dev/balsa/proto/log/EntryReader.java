@@ -120,6 +120,11 @@ public final class EntryReader {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.AS_7_2) != 0;
     }
 
+    /** Whether the group is at cluster level 3 from this entry on. */
+    public boolean isLevel3() {
+        return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.LEVEL_3) != 0;
+    }
+
     /** Whether an entry that nobody has begun to read says if a script may write. */
     public static boolean isVerdict(ByteBuffer entry) {
         return entry.remaining() > EntryHeader.BYTES

@@ -147,6 +147,11 @@ public final class EntryWriter {
         flags |= EntryHeader.AS_7_2;
     }
 
+    /** Marks the entry as one of a group at cluster level 3. */
+    public void level3() {
+        flags |= EntryHeader.LEVEL_3;
+    }
+
     /** Says under which version of the group's slots the commands were taken; 0: nothing has ever moved. */
     public void slotsVersion(int version) {
         slotsVersion = version;

@@ -108,7 +108,7 @@ final class EntryTest {
         byte[] entry = writer.finish(1, 2).array();
         assertThat(reader.wrap(ByteBuffer.wrap(entry)).hasParts()).isTrue();
         next("P 1 ab", 0);
-        entry[EntryHeader.FLAGS_AT] = 64;
+        entry[EntryHeader.FLAGS_AT] = (byte) 128;
         refused(entry);
     }
 

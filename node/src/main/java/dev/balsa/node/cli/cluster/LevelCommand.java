@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "This cannot be undone. All nodes must be up, and run a version that knows the level. A cluster that",
-            "this version has founded has its highest level, 2, from the start.",
+            "this version has founded has its highest level, 3, from the start.",
             "",
             "Examples:",
-            "  balsa cluster level 2 --dry-run",
-            "  balsa cluster level 2 --addr db1:6379"
+            "  balsa cluster level 3 --dry-run",
+            "  balsa cluster level 3 --addr db1:6379"
         })
 final class LevelCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "N", description = "The level.")
@@ -44,7 +44,7 @@ final class LevelCommand extends Subcommand implements Callable<Integer> {
         ClusterReport report = cluster.report(access);
         Levels.requirePossible(report, level);
         if (Levels.below(report, level).isEmpty()) {
-            say("nothing to do: all nodes are at level " + level);
+            say("nothing to do: all nodes are at level " + level + " or above");
         } else if (dryRun) {
             say("all nodes can have level " + level + "; the version before could not read their data afterwards");
         } else {

@@ -6,7 +6,6 @@ import dev.balsa.node.migrate.Migration;
 import dev.balsa.node.migrate.ScanCopy;
 import dev.balsa.node.migrate.Target;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,7 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = "Takes over the data of a running Redis, and then each of its changes, until clients move.",
-        subcommands = {MigrateVerifyCommand.class, MigrateFinishCommand.class, MigrateAbortCommand.class},
+        subcommands = {
+            MigrateCheckCommand.class, MigrateVerifyCommand.class, MigrateFinishCommand.class, MigrateAbortCommand.class
+        },
         footer = {
             "",
             "Meanwhile the cluster may be read and takes no other writes. It knows how far it is: after Ctrl-C or any",
@@ -49,20 +50,27 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
     @Override
     public Integer call() throws IOException, InterruptedException {
         quiet();
-        PrintWriter out = spec.commandLine().getOut();
+        boolean scans = isScan(way);
+        Thread interrupted = new Thread(() -> say(scans ? "stopped    the target has a part of the keys: run the"
+                + " command again with --replace" : "stopped    a target that follows stays read-only: run the same"
+                + " command to resume, or 'balsa migrate abort'"));
+        Runtime.getRuntime().addShutdownHook(interrupted);
+        try (Target target = options.target()) {
+            if (scans) {
+                new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::say).run();
+            } else {
+                new Migration(options.source(), options.sourceAccess(), target, directory, replace, this::say).run();
+            }
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(interrupted);
+        }
+        return 0;
+    }
+
+    static boolean isScan(String way) {
         if (!way.equals("psync") && !way.equals("scan")) {
             throw new UserError("--by is psync or scan");
         }
-        try (Target target = options.target()) {
-            if (way.equals("scan")) {
-                new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::say).run();
-                return 0;
-            }
-            new Migration(options.source(), options.sourceAccess(), target, directory, replace, line -> {
-                out.println(line);
-                out.flush();
-            }).run();
-        }
-        return 0;
+        return way.equals("scan");
     }
 }

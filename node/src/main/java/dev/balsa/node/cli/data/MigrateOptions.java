@@ -5,11 +5,6 @@ import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AccessOptions;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.Target;
-import dev.balsa.proxy.tls.Tls;
-import dev.balsa.proxy.tls.TlsConfig;
-import dev.balsa.proxy.tls.TlsConfig.Identity;
-import io.netty.handler.ssl.ClientAuth;
-import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -27,6 +22,25 @@ final class MigrateOptions {
     @SuppressWarnings("NullAway.Init")
     private String target;
 
+    @Option(names = "--source-cacert", defaultValue = "", paramLabel = "FILE",
+            description = "The CA of the source's certificate (default: those that Java trusts).")
+    @SuppressWarnings("NullAway.Init")
+    private String sourceCa;
+
+    @Option(names = "--source-cert", defaultValue = "", paramLabel = "FILE",
+            description = "The client certificate for the source.")
+    @SuppressWarnings("NullAway.Init")
+    private String sourceCert;
+
+    @Option(names = "--source-key", defaultValue = "", paramLabel = "FILE",
+            description = "Its private key.")
+    @SuppressWarnings("NullAway.Init")
+    private String sourceKey;
+
+    @Option(names = "--source-any-name",
+            description = "Accepts a certificate of --source-cacert whatever host it names.")
+    private boolean anyName;
+
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private AccessOptions access;
@@ -40,19 +54,25 @@ final class MigrateOptions {
 
     Access sourceAccess() {
         String password = Objects.requireNonNullElse(System.getenv(SourceAddress.PASSWORD), "");
+        boolean hasOwn = !(sourceCa + sourceCert + sourceKey).isEmpty();
+        if (hasOwn && !source().tls() || anyName && sourceCa.isEmpty()) {
+            throw new UserError("the --source options need a rediss:// address, and --source-any-name needs"
+                    + " --source-cacert");
+        }
         if (!source().tls()) {
             return new Access(source().user(), password, null);
         }
-        try {
-            TlsConfig trusting = new TlsConfig(Identity.NONE, Identity.NONE, "", "", ClientAuth.NONE,
-                    TlsConfig.PROTOCOLS, TlsConfig.HANDSHAKE_TIMEOUT_MILLIS, 0);
-            return new Access(source().user(), password, Tls.forTools(trusting, false));
-        } catch (IOException e) {
-            throw new UserError(String.valueOf(e.getMessage()));
-        }
+        return sharesTlsOptions() ? access.withTls(source().user(), password, true) : new Access(source().user(),
+                password, AccessOptions.context(sourceCert, sourceKey, sourceCa, "", false), !anyName);
+    }
+
+    /** Without --tls, only a rediss:// source can be meant by --cacert, --cert and --key. */
+    private boolean sharesTlsOptions() {
+        return access.hasUnusedTlsOptions() && source != null && source().tls()
+                && (sourceCa + sourceCert + sourceKey).isEmpty();
     }
 
     Target target() {
-        return new Target(target, access.access());
+        return new Target(target, sharesTlsOptions() ? access.withoutTls() : access.access());
     }
 }

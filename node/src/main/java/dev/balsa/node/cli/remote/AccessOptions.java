@@ -45,17 +45,33 @@ public final class AccessOptions {
 
     /** @throws UserError if the options do not fit together, or a file cannot be used */
     public Access access() {
-        if (!tls) {
-            if (!(certFile + keyFile + caFile + caDirectory).isEmpty() || insecure) {
-                throw new UserError("--cert, --key, --cacert, --cacertdir and --insecure mean nothing without --tls");
-            }
-            return new Access(user, password, null);
+        if (!tls && hasUnusedTlsOptions()) {
+            throw new UserError("--cert, --key, --cacert, --cacertdir and --insecure mean nothing without --tls");
         }
-        TlsConfig config = new TlsConfig(new Identity(certFile, keyFile, ""), Identity.NONE, caFile, caDirectory,
-                ClientAuth.NONE, TlsConfig.PROTOCOLS, TlsConfig.HANDSHAKE_TIMEOUT_MILLIS, 0);
+        return tls ? withTls(user, password, (caFile + caDirectory).isEmpty() && !insecure) : withoutTls();
+    }
+
+    /** Whether options for TLS are given without {@code --tls}. */
+    public boolean hasUnusedTlsOptions() {
+        return !tls && (!(certFile + keyFile + caFile + caDirectory).isEmpty() || insecure);
+    }
+
+    public Access withoutTls() {
+        return new Access(user, password, null);
+    }
+
+    /** Applies the options for TLS to other credentials. */
+    public Access withTls(String otherUser, String otherPassword, boolean verifiesHost) {
+        return new Access(otherUser, otherPassword, context(certFile, keyFile, caFile, caDirectory, insecure),
+                verifiesHost && !insecure);
+    }
+
+    /** @throws UserError if a file cannot be used */
+    public static SSLContext context(String certFile, String keyFile, String caFile, String caDirectory,
+            boolean insecure) {
         try {
-            SSLContext context = Tls.forTools(config, insecure);
-            return new Access(user, password, context);
+            return Tls.forTools(new TlsConfig(new Identity(certFile, keyFile, ""), Identity.NONE, caFile, caDirectory,
+                    ClientAuth.NONE, TlsConfig.PROTOCOLS, TlsConfig.HANDSHAKE_TIMEOUT_MILLIS, 0), insecure);
         } catch (IOException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }

@@ -19,10 +19,16 @@ public final class Levels {
     }
 
     /** @throws UserError if a node may write nothing that the first version cannot read */
-    static void requireNewest(ClusterReport report) {
-        if (!below(report, NodeLevel.NEWEST).isEmpty()) {
-            throw new UserError(NodeLevel.HELD_BACK);
+    static void requireResharding(ClusterReport report) {
+        if (!below(report, NodeLevel.RESHARDING).isEmpty()) {
+            throw new UserError(heldBack(report));
         }
+    }
+
+    /** Names the lowest level of a cluster that is below the newest, and the next step. */
+    public static String heldBack(ClusterReport report) {
+        boolean first = !below(report, NodeLevel.RESHARDING).isEmpty();
+        return NodeLevel.heldBack(first ? NodeLevel.FIRST : NodeLevel.RESHARDING);
     }
 
     /** @throws UserError unless all nodes can have that level */
@@ -40,7 +46,12 @@ public final class Levels {
             if (!answer.report().fields().containsKey(LEVEL)) {
                 throw new UserError(node + " runs an older version, which could not follow: upgrade it first");
             }
-            if (answer.report().number(LEVEL) > level) {
+            // The release that knows level 2 at most does not report its highest level.
+            if (level > NodeLevel.RESHARDING && !answer.report().fields().containsKey("level-max")) {
+                throw new UserError(node + " runs a version that does not know level " + level + ": upgrade it first");
+            }
+            // Scripts confirm level 2 of clusters that now begin at level 3.
+            if (answer.report().number(LEVEL) > level && level == NodeLevel.FIRST) {
                 throw new UserError(node + " is at level " + answer.report().number(LEVEL) + ", and levels only rise."
                         + " The way back is a dump: SAVE, and 'balsa import' into a cluster of the former version");
             }

@@ -37,7 +37,7 @@ public final class MapChange {
     public ClusterMap apply(UnaryOperator<ClusterMap> change) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
         requireNewNodes(report);
-        Levels.requireNewest(report);
+        Levels.requireResharding(report);
         ClusterMap map = report.map();
         for (int i = 0; i < TRIES_MAX; i++) {
             ClusterMap changed = change.apply(map);

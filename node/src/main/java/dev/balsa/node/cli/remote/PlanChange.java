@@ -34,7 +34,7 @@ final class PlanChange {
 
     /** Makes the change; returns the plan in force. */
     GroupPlan apply(UnaryOperator<GroupPlan> change) throws IOException, InterruptedException {
-        Levels.requireNewest(reports.get());
+        Levels.requireResharding(reports.get());
         Answer answer = new Answer(false, now());
         while (!answer.done) {
             answer = ask(change.apply(answer.plan));

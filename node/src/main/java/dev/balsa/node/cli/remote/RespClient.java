@@ -12,9 +12,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
 
 /** A connection to a server that answers one request at a time, for tools. Used by one thread; blocks. */
 public final class RespClient implements AutoCloseable {
@@ -44,7 +41,7 @@ public final class RespClient implements AutoCloseable {
         int port = colon < 0 ? 6379 : port(address.substring(colon + 1), address);
         RespClient client = new RespClient(host.isEmpty() ? "127.0.0.1" : host, port, timeoutMillis);
         try {
-            client.encrypt(access.tls());
+            client.socket = access.secure(client.socket, host.isEmpty() ? "127.0.0.1" : host);
             if (!access.user().isEmpty()) {
                 client.ask("AUTH", access.user(), access.password());
             } else if (!access.password().isEmpty()) {
@@ -60,15 +57,6 @@ public final class RespClient implements AutoCloseable {
     /** The address of this machine by which the server was reached. */
     public String localAddress() {
         return socket.getLocalAddress().getHostAddress();
-    }
-
-    private void encrypt(@Nullable SSLContext tls) throws IOException {
-        if (tls != null) {
-            String host = socket.getInetAddress().getHostAddress();
-            SSLSocket encrypted = (SSLSocket) tls.getSocketFactory().createSocket(socket, host, socket.getPort(), true);
-            socket = encrypted;
-            encrypted.startHandshake();
-        }
     }
 
     private static int port(String text, String address) {

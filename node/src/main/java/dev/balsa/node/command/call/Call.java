@@ -45,6 +45,7 @@ public final class Call {
     private Waiters.@Nullable Wish wish;
     private boolean sliced;
     private @Nullable SlicedReply rest;
+    private Rewrite rewrite = Rewrite.DISCARD;
     private final byte[] scratch = new byte[64];
 
     public Call(Keyspace keyspace, Args args, RespWriter reply, CommandContext context) {
@@ -72,6 +73,25 @@ public final class Call {
         if (noted != null) {
             noted.also(eventClass, event, databaseIndex, args.copy(argument));
         }
+    }
+
+    /** Where the command may state its effect on the change stream. */
+    public Rewrite rewrite() {
+        return rewrite;
+    }
+
+    public void rewrite(Rewrite receiver) {
+        rewrite = receiver;
+    }
+
+    /** See {@link CommandContext#isLevel3}. */
+    public boolean isLevel3() {
+        return context.isLevel3();
+    }
+
+    /** Whether the command repeats one that another server ran: in a migration, or from an append-only file. */
+    public boolean isReplay() {
+        return !isPast(nowMillis());
     }
 
     /** All keys are as they were: no event, whatever the command's row says. */

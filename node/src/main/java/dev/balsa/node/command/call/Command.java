@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param events what it announces (keyspace notifications)
  * @param export how it is written into an appendonly file for redis-server
  * @param runsScript whether it runs a script or a function
+ * @param needsLevel3 whether it is unknown below cluster level 3
  */
 public record Command(
         CommandSpec spec, String word, Body body, List<Command> subcommands, @Nullable String refusal,
-        KeyspaceEvents.Rule events, Export export, boolean runsScript) {
+        KeyspaceEvents.Rule events, Export export, boolean runsScript, boolean needsLevel3) {
     /** Runs it; what it does to keys is told to those who want to know. */
     public void run(Call call) {
         Witness witness = call.context().witness();

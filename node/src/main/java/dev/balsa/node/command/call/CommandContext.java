@@ -16,6 +16,12 @@ public interface CommandContext {
      */
     boolean isAs72();
 
+    /**
+     * Whether the commands, options and formats of Redis 8.8 and Valkey 9.1 are available. Below cluster level 3 a
+     * command must behave exactly as in the previous release, errors included, because a script can store them.
+     */
+    boolean isLevel3();
+
     /** Whether the slot is one of this group's; the same on each replica. */
     boolean owns(int slot);
 

@@ -12,11 +12,19 @@ import org.jspecify.annotations.Nullable;
 public final class CommandTable {
     private final List<Command> all;
     private final SpecTable specs;
+    private final @Nullable CommandTable belowLevel3;
 
     /** @param families the tables of the families, one after the other */
     public CommandTable(List<List<Command>> families) {
         all = families.stream().flatMap(List::stream).toList();
         specs = new SpecTable(all.stream().map(Command::spec).toList());
+        List<Command> older = all.stream().filter(command -> !command.needsLevel3()).toList();
+        belowLevel3 = older.size() == all.size() ? null : new CommandTable(List.of(older));
+    }
+
+    /** Returns the table without the commands that need cluster level 3. */
+    public CommandTable belowLevel3() {
+        return belowLevel3 == null ? this : belowLevel3;
     }
 
     /** Every row of every family, in the order of the families. */

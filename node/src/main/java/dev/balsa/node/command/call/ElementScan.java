@@ -49,11 +49,11 @@ public final class ElementScan {
             scan.end(0);
             return null;
         }
-        return !call.refusesType(scan.ref, type) && scan.readsOptions(type == ValueType.HASH) ? scan : null;
+        return !call.refusesType(scan.ref, type) && scan.readsOptions(type) ? scan : null;
     }
 
     /** Reads the options from argument 3 on, or replies the error of Redis and answers false. */
-    private boolean readsOptions(boolean ofHash) {
+    private boolean readsOptions(ValueType type) {
         Args args = call.args();
         for (int i = 3; i < args.count(); i++) {
             boolean more = i + 1 < args.count();
@@ -65,7 +65,8 @@ public final class ElementScan {
             } else if (more && args.is(i, "MATCH")) {
                 i++;
                 patternAt = Glob.matchesEverything(args.array(), args.offset(i), args.length(i)) ? ANY : i;
-            } else if (ofHash && args.is(i, "NOVALUES")) {
+            } else if (type == ValueType.HASH && args.is(i, "NOVALUES")
+                    || type == ValueType.ZSET && args.is(i, "NOSCORES") && call.isLevel3()) {
                 values = false;
             } else {
                 call.reply().error(SYNTAX);
@@ -89,7 +90,7 @@ public final class ElementScan {
         return count;
     }
 
-    /** Whether a hash's values are wanted. */
+    /** Whether a hash's values, or a sorted set's scores, are wanted. */
     public boolean values() {
         return values;
     }

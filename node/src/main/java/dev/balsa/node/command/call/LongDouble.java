@@ -48,6 +48,15 @@ public final class LongDouble {
         return infinite;
     }
 
+    /** Returns the number with the opposite sign. */
+    public LongDouble negated() {
+        return new LongDouble(mantissa.negate(), exponent, infinite);
+    }
+
+    public int signum() {
+        return mantissa.signum();
+    }
+
     /** The sum; infinite if a summand is or if it is too large. */
     public LongDouble plus(LongDouble other) {
         if (infinite || other.infinite) {

@@ -41,6 +41,7 @@ public final class Row {
     private KeyspaceEvents.@Nullable Rule events;
     private Export export = Export.AS_SENT;
     private boolean runsScript;
+    private boolean needsLevel3;
     private String group = "";
     private String since = "";
     private String complexity = "";
@@ -207,6 +208,12 @@ public final class Row {
         return this;
     }
 
+    /** The previous release does not have the command. */
+    public Row level3() {
+        needsLevel3 = true;
+        return this;
+    }
+
     public Row runsScript() {
         runsScript = true;
         return this;
@@ -276,7 +283,7 @@ public final class Row {
         String error = refusal == null ? null : "ERR " + spoken + refusal;
         Command.Body runs = body.equals(HELP) ? call -> CommandTable.help(container, siblings, call.reply()) : body;
         return new Command(spec, name.toUpperCase(Locale.ROOT), runs, List.copyOf(subs), error, announced(), export,
-                runsScript);
+                runsScript, needsLevel3);
     }
 
     private KeyspaceEvents.Rule announced() {

@@ -88,7 +88,7 @@ public final class HashCommands {
                     .doc("6.2.0", "O(N), N = fields replied", "Replies with fields of a hash picked at random."),
             read("hscan", -3, HashCommands::hscan).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
-                    .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer]")
+                    .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES^7.4.0]")
                     .doc("2.8.0", "O(1) a call, O(N) for all fields", "Walks through the fields of a hash in steps."));
 
     private HashCommands() {}

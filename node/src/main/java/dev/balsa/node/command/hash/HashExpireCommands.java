@@ -22,6 +22,7 @@ import dev.balsa.node.engine.Hashes;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands on the deadlines of a hash's fields (Redis 7.4), and those that read, set or remove fields at once with them
@@ -31,39 +32,60 @@ public final class HashExpireCommands {
     public static final List<Command> TABLE = table(
             write("hexpire", -6, call -> expire(call, Unit.SECONDS, "hexpire"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key seconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
+                            + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in seconds."),
             write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key milliseconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
+                            + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in milliseconds."),
             write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key unix-time-seconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
+                            + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the second at which fields of a hash die."),
             write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
+                            + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the millisecond at which fields of a hash die."),
             read("httl", -5, call -> replyDeadlines(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the time to live of fields of a hash in seconds."),
             read("hpttl", -5, call -> replyDeadlines(call, false, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields",
                             "Replies with the time to live of fields of a hash in milliseconds."),
             read("hexpiretime", -5, call -> replyDeadlines(call, true, false), FAST).of("hash").key("RO ACCESS", 1)
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the second at which fields of a hash die."),
             read("hpexpiretime", -5, call -> replyDeadlines(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the millisecond at which fields of a hash die."),
             write("hpersist", -5, HashExpireCommands::hpersist, FAST).of("hash").event("hpersist")
                     .export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Removes the time to live of fields of a hash."),
             write("hgetdel", -5, HashExpireCommands::hgetDel, FAST).of("hash").event("hdel")
                     .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
+                    .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields", "Replies with the values of fields of a hash and removes them."),
             write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").event("hexpire")
                     .export(Export.FIELDS).key("RW ACCESS UPDATE", 1)
+                    .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
+                            + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)] "
+                            + "FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields",
                             "Replies with the values of fields of a hash and changes their time to live."),
             write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash").event("hset")
                     .export(Export.FIELDS).key("RW UPDATE", 1)
+                    .syntax("key [key-condition=(NX | XX)^9.1.0] [condition=(FNX | FXX)] [expiration=(EX "
+                            + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
+                            + "unix-time-milliseconds:unix-time | KEEPTTL)] FIELDS fields=(numfields:integer "
+                            + "data=(field value)...)")
                     .doc("8.0.0", "O(N), N = fields", "Sets fields of a hash together with their time to live."));
 
     /** Latest deadline of a field, in milliseconds since 1970: Redis keeps two of 48 bits free. */
@@ -91,37 +113,44 @@ public final class HashExpireCommands {
         if (deadline == INVALID) {
             return;
         }
-        boolean conditional = args.is(3, "NX") || args.is(3, "XX") || args.is(3, "GT") || args.is(3, "LT");
-        int first = readFields(call, conditional ? 4 : 3, NUM_FIELDS);
-        if (first < 0) {
+        FieldList fields = call.isLevel3() ? FieldList.ofExpire(args) : null;
+        fields = fields == null ? fieldsAtTheEnd(call) : fields;
+        if (fields == null) {
             return;
         }
-        call.reply().array(args.count() - (long) first);
-        for (int i = first; i < args.count(); i++) {
-            call.reply().integer(expire(call, hashes, i, conditional, deadline));
+        call.reply().array(fields.end() - (long) fields.first());
+        for (int i = fields.first(); i < fields.end(); i++) {
+            call.reply().integer(expire(call, hashes, i, fields.conditionAt(), deadline));
         }
     }
 
-    private static int expire(Call call, Hashes hashes, int i, boolean conditional, long deadline) {
+    /** The form of Redis 7.4, in which the condition precedes the fields. Its errors apply to all forms. */
+    private static @Nullable FieldList fieldsAtTheEnd(Call call) {
+        boolean conditional = FieldList.isCondition(call.args(), 3);
+        int first = readFields(call, conditional ? 4 : 3, NUM_FIELDS);
+        return first < 0 ? null : new FieldList(first, call.args().count(), conditional ? 3 : 0);
+    }
+
+    private static int expire(Call call, Hashes hashes, int i, int conditionAt, long deadline) {
         Args args = call.args();
         if (!HashCommands.finds(hashes, args, i)) {
             return NO_FIELD;
         }
-        if (conditional && !holds(args, hashes.deadline(), deadline)) {
+        if (conditionAt > 0 && !holds(args, conditionAt, hashes.deadline(), deadline)) {
             return NOT_MET;
         }
         return setDeadline(call, hashes, i, deadline) ? CHANGED : DELETED;
     }
 
-    /** Whether the condition that argument 3 names holds; without a deadline a field lives for ever. */
-    private static boolean holds(Args args, long old, long deadline) {
-        if (args.is(3, "NX")) {
+    /** Whether the condition in an argument holds; without a deadline a field lives for ever. */
+    private static boolean holds(Args args, int at, long old, long deadline) {
+        if (args.is(at, "NX")) {
             return old == 0;
         }
-        if (args.is(3, "XX")) {
+        if (args.is(at, "XX")) {
             return old != 0;
         }
-        return args.is(3, "GT") ? old != 0 && deadline > old : old == 0 || deadline < old;
+        return args.is(at, "GT") ? old != 0 && deadline > old : old == 0 || deadline < old;
     }
 
     /** Sets the deadline of a field that is there; false if that has passed, so that the field is removed. */
@@ -197,8 +226,8 @@ public final class HashExpireCommands {
             return;
         }
         Args args = call.args();
-        call.reply().array(args.count() - (long) options.firstField());
-        for (int i = options.firstField(); i < args.count(); i++) {
+        call.reply().array(options.end() - (long) options.firstField());
+        for (int i = options.firstField(); i < options.end(); i++) {
             if (!repliesValue(call, hashes, i)) {
                 continue;
             }
@@ -222,17 +251,22 @@ public final class HashExpireCommands {
             return;
         }
         Args args = call.args();
+        if (options.keyCondition() != HashFieldOptions.Condition.NONE
+                && (call.peek(1) == MISSING) == (options.keyCondition() == HashFieldOptions.Condition.ALL_EXIST)) {
+            call.reply().integer(0);
+            return;
+        }
         if (options.condition() != HashFieldOptions.Condition.NONE) {
             boolean wanted = options.condition() == HashFieldOptions.Condition.ALL_EXIST;
-            for (int i = options.firstField(); i < args.count(); i += 2) {
+            for (int i = options.firstField(); i < options.end(); i += 2) {
                 if (HashCommands.finds(hashes, args, i) != wanted) {
                     call.reply().integer(0);
                     return;
                 }
             }
         }
-        hashes.expect((args.count() - options.firstField()) / 2);
-        for (int i = options.firstField(); i < args.count(); i += 2) {
+        hashes.expect((options.end() - options.firstField()) / 2);
+        for (int i = options.firstField(); i < options.end(); i += 2) {
             if (options.keepTtl()) {
                 hashes.update(args.array(), args.offset(i), args.length(i), args.copy(i + 1), args.length(i + 1));
             } else {
@@ -323,6 +357,10 @@ public final class HashExpireCommands {
         }
         long now = unit.isMoment() ? 0 : call.nowMillis();
         long most = unit.isInSeconds() ? DEADLINE_MAX_MILLIS / 1000 : DEADLINE_MAX_MILLIS;
+        if (time > most && unit == Unit.MILLIS_AT && call.isReplay() && call.isLevel3()) {
+            // Valkey accepts times beyond the year 4199.
+            return most;
+        }
         if (time > most || time * (unit.isInSeconds() ? 1000 : 1) > DEADLINE_MAX_MILLIS - now) {
             call.reply().error(CommandError.expireTime(name));
             return INVALID;

@@ -12,9 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineMillis what the fields' deadline becomes (it may have passed), 0 = none was given
  * @param persist whether PERSIST was given
  * @param keepTtl whether KEEPTTL was given
- * @param firstField the argument of the first field; fields (and values) reach to the last argument
+ * @param condition FNX or FXX
+ * @param keyCondition NX or XX, which Valkey has for the key itself
+ * @param firstField the argument of the first field
+ * @param end the argument behind the last field or value
  */
-record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, Condition condition, int firstField) {
+record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, Condition condition,
+        Condition keyCondition, int firstField, int end) {
     /** On what HSETEX depends. */
     enum Condition {
         NONE,
@@ -26,42 +30,52 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
     static @Nullable HashFieldOptions read(Call call, boolean sets) {
         Args args = call.args();
         long deadline = 0;
-        boolean times = false;
         boolean keeps = false;
         Condition condition = Condition.NONE;
+        Condition keyCondition = Condition.NONE;
+        FieldList fields = null;
         for (int i = 2; i < args.count(); i++) {
             Unit unit = unit(args, i);
             if (args.is(i, "FIELDS")) {
-                int first = readFields(call, i, sets ? 2 : 1);
-                return first < 0 ? null
-                        : new HashFieldOptions(deadline, keeps && !sets, keeps && sets, condition, first);
-            }
-            if (unit != null || args.is(i, sets ? "KEEPTTL" : "PERSIST")) {
-                if (times) {
-                    call.reply().error(sets ? CommandError.HSETEX_TIMES : CommandError.HGETEX_TIMES);
+                if (fields != null) {
+                    return refused(call, CommandError.FIELD_ARGUMENTS);
+                }
+                fields = readFields(call, i, sets ? 2 : 1);
+                if (fields == null) {
                     return null;
                 }
-                times = true;
+                i = fields.end() - 1;
+            } else if (unit != null || args.is(i, sets ? "KEEPTTL" : "PERSIST")) {
+                if (keeps || deadline != 0) {
+                    return refused(call, sets ? CommandError.HSETEX_TIMES : CommandError.HGETEX_TIMES);
+                }
                 keeps = unit == null;
-                if (unit != null) {
-                    deadline = i + 1 == args.count() ? missingTime(call)
-                            : HashExpireCommands.readDeadline(call, ++i, unit, sets ? "hsetex" : "hgetex");
-                    if (deadline < 0) {
-                        return null;
-                    }
+                deadline = unit == null ? 0 : i + 1 == args.count() ? missingTime(call)
+                        : HashExpireCommands.readDeadline(call, ++i, unit, sets ? "hsetex" : "hgetex");
+                if (deadline < 0) {
+                    return null;
                 }
             } else if (sets && (args.is(i, "FXX") || args.is(i, "FNX"))) {
                 if (condition != Condition.NONE) {
-                    call.reply().error(CommandError.HSETEX_CONDITIONS);
-                    return null;
+                    return refused(call, CommandError.HSETEX_CONDITIONS);
                 }
                 condition = args.is(i, "FXX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS;
+            } else if (sets && call.isLevel3() && (args.is(i, "XX") || args.is(i, "NX"))) {
+                if (keyCondition == (args.is(i, "NX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS)) {
+                    return refused(call, CommandError.SYNTAX);
+                }
+                keyCondition = args.is(i, "XX") ? Condition.ALL_EXIST : Condition.NONE_EXISTS;
             } else {
-                call.reply().error("ERR unknown argument: " + call.cText(i));
-                return null;
+                return refused(call, fields != null ? CommandError.FIELD_ARGUMENTS
+                        : "ERR unknown argument: " + call.cText(i));
             }
         }
-        call.reply().error(CommandError.NO_FIELDS);
+        return fields == null ? refused(call, CommandError.NO_FIELDS) : new HashFieldOptions(deadline, keeps && !sets,
+                keeps && sets, condition, keyCondition, fields.first(), fields.end());
+    }
+
+    private static @Nullable HashFieldOptions refused(Call call, String error) {
+        call.reply().error(error);
         return null;
     }
 
@@ -83,24 +97,21 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
         return args.is(i, "PXAT") ? Unit.MILLIS_AT : null;
     }
 
-    private static int readFields(Call call, int i, int argumentsOfField) {
+    /** Below cluster level 3 the fields must reach to the last argument. */
+    private static @Nullable FieldList readFields(Call call, int i, int argumentsOfField) {
         Args args = call.args();
         if (i + 1 == args.count()) {
             call.reply().error(CommandError.NO_FIELDS);
-            return -1;
+            return null;
         }
-        if (!call.readsInteger(i + 1, CommandError.FIELD_COUNT)) {
-            return -1;
+        if (!call.readsRange(i + 1, 1, Long.MAX_VALUE, CommandError.FIELD_COUNT)) {
+            return null;
         }
-        long count = call.number();
-        if (count < 1) {
-            call.reply().error(CommandError.FIELD_COUNT);
-            return -1;
-        }
-        if (count > args.count() || count * argumentsOfField != args.count() - i - 2) {
+        long end = i + 2 + Math.min(call.number(), args.count()) * argumentsOfField;
+        if (end > args.count() || end < args.count() && !call.isLevel3()) {
             call.reply().error(CommandError.FIELD_ARGUMENTS);
-            return -1;
+            return null;
         }
-        return i + 2;
+        return new FieldList(i + 2, (int) end, 0);
     }
 }

@@ -321,7 +321,9 @@ public final class KeyCommands {
         long deadline = ttl == 0 || options.absoluteTtl() ? ttl : ttl + call.nowMillis();
         boolean past = deadline != 0 && call.isPast(deadline);
         Args args = call.args();
-        var restored = DumpPayload.restore(
+        var refusal = call.isLevel3() ? null
+                : DumpPayload.refusalBelowLevel3(args.array(), args.offset(3), args.length(3));
+        var restored = refusal != null ? refusal : DumpPayload.restore(
                 args.array(), args.offset(3), args.length(3), call.db(), args.copy(1), past ? 0 : deadline);
         switch (restored) {
             case DONE -> {

@@ -232,9 +232,18 @@ final class Sort {
             if (Double.isNaN(score)) {
                 return false;
             }
+            if (score == 0 && storeAt > 0 && isEmptyWeight(i)) {
+                // Redis 8 refuses to sort an empty string as a number.
+                call.rewrite().result(storeAt);
+            }
             elements.score(i, score);
         }
         return true;
+    }
+
+    private boolean isEmptyWeight(int i) {
+        byte[] weight = by == null ? element(i) : by.value(call.db(), element(i));
+        return weight != null && (weight.length == 0 || weight[0] == 0);
     }
 
     /** What C's strtod makes of the text, up to a zero byte; NaN if it does not end there. No text is 0. */

@@ -138,7 +138,8 @@ public final class ListCommands {
         } else if (!call.refusesType(ref, ValueType.LIST) && call.readsInteger(2)) {
             Args args = call.args();
             Lists list = call.list(1, ref);
-            long index = index(call.number(), list.size());
+            // Redis cuts the index to 32 bits, and a replay must do what the source did.
+            long index = index(call.isReplay() && call.isLevel3() ? (int) call.number() : call.number(), list.size());
             if (index < 0) {
                 call.reply().error(INDEX);
             } else {

@@ -12,6 +12,7 @@ import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.FunctionPayload;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.proto.command.Glob;
@@ -241,7 +242,8 @@ public final class FunctionCommands {
             call.reply().error("ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
             return;
         }
-        if (!FunctionPayload.verify(args.copy(2))) {
+        if (!FunctionPayload.verify(args.copy(2)) || !call.isLevel3() && DumpPayload.refusalBelowLevel3(args.array(),
+                args.offset(2), args.length(2)) == DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM) {
             call.reply().error(CommandError.DUMP_CHECKSUM);
             return;
         }

@@ -11,6 +11,7 @@ import dev.balsa.node.lua.library.Library;
 import dev.balsa.node.lua.library.StandardLibrary;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class ScriptGlobals {
     private final Budget budget = new Budget(Limits.DEFAULT);
     private final Library library;
     private final boolean as72;
+    private final BooleanSupplier level3;
     private LuaState.Environment environment;
     private @Nullable ScriptRun run;
     /** For functions: the table whose {@code __index} says what they find, and the two answers. */
@@ -34,8 +36,9 @@ final class ScriptGlobals {
     private Object whileOpening = NOBODY;
     private FunctionIndex.@Nullable Opening opening;
 
-    private ScriptGlobals(boolean as72) {
+    private ScriptGlobals(boolean as72, BooleanSupplier level3) {
         this.as72 = as72;
+        this.level3 = level3;
         library = StandardLibrary.openWithRedis(as72);
         LuaTable globals = library.table();
         globals.set(budget, "getfenv", Nil.NIL);
@@ -53,8 +56,8 @@ final class ScriptGlobals {
     }
 
     /** The globals of EVAL. */
-    static ScriptGlobals forScripts(boolean as72) {
-        ScriptGlobals made = new ScriptGlobals(as72);
+    static ScriptGlobals forScripts(boolean as72, BooleanSupplier level3) {
+        ScriptGlobals made = new ScriptGlobals(as72, level3);
         new RedisLibrary(made).open(made.library.library("redis"), true);
         made.library.set("KEYS", new LuaTable(made.budget));
         made.library.set("ARGV", new LuaTable(made.budget));
@@ -64,8 +67,8 @@ final class ScriptGlobals {
     }
 
     /** The globals of FCALL. */
-    static ScriptGlobals forFunctions(boolean as72) {
-        ScriptGlobals made = new ScriptGlobals(as72);
+    static ScriptGlobals forFunctions(boolean as72, BooleanSupplier level3) {
+        ScriptGlobals made = new ScriptGlobals(as72, level3);
         new RedisLibrary(made).open(made.library.library("redis"), false);
         Library outer = made.library.library("functions");
         Library opened = outer.library("opened");
@@ -136,7 +139,7 @@ final class ScriptGlobals {
 
     private void protectAll(LuaTable globals) {
         LuaTable missing = new LuaTable(budget);
-        missing.set(budget, INDEX, new Builtin("__index", ScriptGlobals::missing));
+        missing.set(budget, INDEX, new Builtin("__index", this::missing));
         missing.protect();
         globals.metatable(missing);
         LuaTable strings = environment.stringMetatable();
@@ -162,12 +165,16 @@ final class ScriptGlobals {
         }
     }
 
-    private static Object missing(LuaState x, Object[] args) {
+    /** Valkey's name {@code server} is resolved here, so that the table of globals is the same at every level. */
+    private Object missing(LuaState x, Object[] args) {
         if (args.length != 2) {
             throw x.error("Wrong number of arguments to luaProtectedTableError");
         }
         if (!LuaReply.isText(args[1])) {
             throw x.error("Second argument to luaProtectedTableError must be a string or number");
+        }
+        if (level3.getAsBoolean() && args[0] instanceof LuaTable globals && LuaReply.text(args[1]).equals("server")) {
+            return globals.get(LuaString.of("redis"));
         }
         throw x.error("Script attempted to access nonexistent global variable '" + LuaReply.text(args[1]) + "'");
     }

@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ public final class Scripting implements CommandContext {
     private long readBytes;
     private boolean memoryFull;
     private boolean as72 = true;
+    private boolean level3 = true;
     private boolean inScript;
     private @Nullable Rights rights;
     private @Nullable Witness witness;
@@ -126,7 +128,7 @@ public final class Scripting implements CommandContext {
 
     @Override
     public CommandTable commands() {
-        return commands;
+        return level3 ? commands : commands.belowLevel3();
     }
 
     @Override
@@ -156,6 +158,29 @@ public final class Scripting implements CommandContext {
     /** Which effects the commands have that follow. */
     public void as72(boolean throughout) {
         as72 = throughout;
+    }
+
+    @Override
+    public boolean isLevel3() {
+        return level3;
+    }
+
+    /** Selects the semantics for the commands of an entry, and records a rise of the level in the group's state. */
+    public void beginEntry(EntryReader entry, Scripts state) {
+        if (entry.isAs72()) {
+            state.seeAs72();
+        }
+        if (entry.isLevel3()) {
+            state.raiseToLevel3();
+        }
+        as72 = entry.isAs72();
+        level3 = state.isLevel3();
+    }
+
+    /** Selects the newest semantics: no other replica repeats a read outside the log. */
+    public void beginRead() {
+        as72 = true;
+        level3 = true;
     }
 
     @Override
@@ -235,7 +260,7 @@ public final class Scripting implements CommandContext {
         int form = as72 ? 1 : 0;
         ScriptGlobals made = globals[form];
         if (made == null) {
-            made = ScriptGlobals.forScripts(as72);
+            made = ScriptGlobals.forScripts(as72, this::isLevel3);
             globals[form] = made;
         }
         return made;
@@ -245,7 +270,7 @@ public final class Scripting implements CommandContext {
         int form = as72 ? 1 : 0;
         ScriptGlobals made = functionGlobals[form];
         if (made == null) {
-            made = ScriptGlobals.forFunctions(as72);
+            made = ScriptGlobals.forFunctions(as72, this::isLevel3);
             functionGlobals[form] = made;
         }
         return made;

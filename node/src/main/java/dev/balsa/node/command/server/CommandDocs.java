@@ -139,7 +139,9 @@ final class CommandDocs {
                 List<String> names = history.computeIfAbsent(argument.since(), _ -> new ArrayList<>());
                 boolean choice = argument.type() == Argument.Type.ONEOF && argument.token().isEmpty();
                 for (Argument named : choice ? argument.arguments() : List.of(argument)) {
-                    names.add(named.token().isEmpty() ? named.name() : named.token());
+                    if (!choice || named.since().isEmpty()) {
+                        names.add(named.token().isEmpty() ? named.name() : named.token());
+                    }
                 }
             }
             collect(argument.arguments(), history);

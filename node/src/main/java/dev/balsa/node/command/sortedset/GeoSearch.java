@@ -45,6 +45,7 @@ final class GeoSearch {
     private double width;
     private double height;
     private double unit;
+    private @Nullable GeoPolygon polygon;
 
     private boolean withDistance;
     private boolean withHash;
@@ -175,11 +176,39 @@ final class GeoSearch {
         if (args.is(i, "BYBOX") && left >= 3 && !hasShape) {
             return readsBox(i + 1) ? 4 : -1;
         }
+        if (args.is(i, "BYPOLYGON") && left >= 2 && !hasShape && !hasPlace && call.isLevel3()) {
+            return readPolygon(i + 1);
+        }
         if (mayStore && args.is(i, "STOREDIST")) {
             storesDistance = true;
             return 1;
         }
         return 0;
+    }
+
+    /** Returns the number of arguments of the option, or -1 after an error reply. */
+    private int readPolygon(int countAt) {
+        if (!call.readsInteger(countAt, "ERR invalid number of vertices")) {
+            return -1;
+        }
+        if (call.number() < 3 || call.number() > (args.count() - countAt - 1) / 2) {
+            call.reply().error("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
+            return -1;
+        }
+        double[] longitudes = new double[(int) call.number()];
+        double[] latitudes = new double[longitudes.length];
+        for (int i = 0; i < longitudes.length; i++) {
+            if (!readsPlace(countAt + 1 + 2 * i)) {
+                return -1;
+            }
+            longitudes[i] = longitude;
+            latitudes[i] = latitude;
+        }
+        polygon = new GeoPolygon(longitudes, latitudes);
+        hasShape = true;
+        unit = 1;
+        call.rewrite().result(1);
+        return 2 + 2 * longitudes.length;
     }
 
     private boolean readsCount(int i) {
@@ -278,7 +307,8 @@ final class GeoSearch {
 
     /** Collects the members inside with their scores, and beside them their distances. */
     private void find(SortedSets sets, ScoredMembers found, ScoredMembers distances) {
-        Geohash.Area area = new Geohash.Area(longitude, latitude, isBox, width, height, unit);
+        Geohash.Area area = polygon != null ? polygon.bounds()
+                : new Geohash.Area(longitude, latitude, isBox, width, height, unit);
         byte[] none = new byte[0];
         for (Geohash.Cell cell : area.cells()) {
             int inCell = sets.selectScores(cell.firstScore(), false, cell.endScore(), true);
@@ -293,7 +323,8 @@ final class GeoSearch {
                 }
                 long hash = (long) sets.score();
                 double meters = area.distanceInside(Geohash.longitude(hash), Geohash.latitude(hash));
-                if (!Double.isNaN(meters)) {
+                if (!Double.isNaN(meters)
+                        && (polygon == null || polygon.contains(Geohash.longitude(hash), Geohash.latitude(hash)))) {
                     sets.copyTo(found, sets.score());
                     distances.add(none, 0, 0, (sort == DESCENDING ? -meters : meters) / unit);
                 }

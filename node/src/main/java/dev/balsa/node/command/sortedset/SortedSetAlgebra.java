@@ -34,11 +34,13 @@ final class SortedSetAlgebra {
     enum Aggregate {
         SUM,
         MIN,
-        MAX;
+        MAX,
+        /** The sum of the weights. */
+        COUNT;
 
         double of(double a, double b) {
             return switch (this) {
-                case SUM -> orZero(a + b);
+                case SUM, COUNT -> orZero(a + b);
                 case MIN -> b < a ? b : a;
                 case MAX -> b > a ? b : a;
             };
@@ -92,8 +94,11 @@ final class SortedSetAlgebra {
     /** Whether argument {@code i} is a way to aggregate, which then applies. */
     boolean aggregates(int i) {
         for (Aggregate way : Aggregate.values()) {
-            if (call.args().is(i, way.name())) {
+            if (call.args().is(i, way.name()) && (way != Aggregate.COUNT || call.isLevel3())) {
                 aggregate = way;
+                if (way == Aggregate.COUNT) {
+                    call.rewrite().result(1);
+                }
                 return true;
             }
         }
@@ -172,7 +177,7 @@ final class SortedSetAlgebra {
                     : sorted.find(bytes, offset, length);
             if (found == there) {
                 double score = found
-                        ? aggregate.of(members.score(i), (input.isSet ? 1 : sorted.score()) * input.weight)
+                        ? aggregate.of(members.score(i), (input.isSet ? 1 : score(sorted)) * input.weight)
                         : members.score(i);
                 kept.add(bytes, offset, length, score);
             }
@@ -197,8 +202,12 @@ final class SortedSetAlgebra {
         SortedSets sorted = open(input.ref);
         sorted.seek(0);
         do {
-            sorted.copyTo(members, orZero(sorted.score() * input.weight));
+            sorted.copyTo(members, orZero(score(sorted) * input.weight));
         } while (sorted.step(false));
+    }
+
+    private double score(SortedSets member) {
+        return aggregate == Aggregate.COUNT ? 1 : member.score();
     }
 
     private SortedSets open(int ref) {

@@ -22,7 +22,8 @@ public final class SortedSetAlgebraCommands {
     private static final String UNION_COST = "O(N*log(N)), N = members of all sets";
     private static final String INTER_COST = "O(N*K+M*log(M)), N = members of the smallest set, K = sets, M = result";
     private static final String DIFF_COST = "O(N*K+M*log(M)), N = members of the first set, K = sets, M = result";
-    private static final String WEIGHTED = "[WEIGHTS weight:integer...] [AGGREGATE aggregate=(SUM | MIN | MAX)]";
+    private static final String WEIGHTED =
+            "[WEIGHTS weight:integer...] [AGGREGATE aggregate=(SUM | MIN | MAX | COUNT^8.8.0)]";
 
     public static final List<Command> TABLE = table(
             read("zunion", -3, call -> reply(call, Operation.UNION), MOVABLEKEYS).of("sorted-set")

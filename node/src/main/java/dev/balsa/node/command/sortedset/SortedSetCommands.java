@@ -53,11 +53,11 @@ public final class SortedSetCommands {
                     .syntax("key member...")
                     .doc("6.2.0", "O(M), M = given members", "Replies with the scores of several members."),
             read("zrank", -3, call -> rank(call, "zrank", false), FAST).of("sorted-set").key("RO ACCESS", 1)
-                    .syntax("key member")
+                    .syntax("key member [WITHSCORE^7.2.0]")
                     .doc("2.0.0", "O(log(N)), N = members",
                             "Replies with the place of a member, counted from the lowest score."),
             read("zrevrank", -3, call -> rank(call, "zrevrank", true), FAST).of("sorted-set").key("RO ACCESS", 1)
-                    .syntax("key member")
+                    .syntax("key member [WITHSCORE^7.2.0]")
                     .doc("2.0.0", "O(log(N)), N = members",
                             "Replies with the place of a member, counted from the highest score."));
 

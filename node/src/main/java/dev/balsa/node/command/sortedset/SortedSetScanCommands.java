@@ -3,7 +3,6 @@ package dev.balsa.node.command.sortedset;
 import static dev.balsa.node.command.call.CommandError.SYNTAX;
 import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.table;
-import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
@@ -26,7 +25,7 @@ public final class SortedSetScanCommands {
                             "Replies with members picked at random."),
             read("zscan", -3, SortedSetScanCommands::zscan).of("sorted-set").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
-                    .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer]")
+                    .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOSCORES^8.0.0]")
                     .doc("2.8.0", "O(1) for each call, O(N) for all members",
                             "Goes through the members of a sorted set in small steps."));
 
@@ -99,8 +98,10 @@ public final class SortedSetScanCommands {
             scan.end(sets.scan(scan.cursor(), scan.count(), member -> {
                 if (scan.matches(member)) {
                     SortedSetCommands.replyMember(call, sets);
-                    replyScoreText(call.reply(), sets.score());
-                    scan.wrote(2);
+                    if (scan.values()) {
+                        replyScoreText(call.reply(), sets.score());
+                    }
+                    scan.wrote(scan.values() ? 2 : 1);
                 }
             }));
         }

@@ -155,9 +155,11 @@ final class StreamArguments {
      * @param idAt XADD: which argument is the id
      * @param id null: to be made from the time
      * @param seqGiven false: only the first part of the id is given
+     * @param references null: none of KEEPREF, DELREF and ACKED is given
+     * @param idempotentAt the argument IDMP or IDMPAUTO; 0 if there is none
      */
-    record Addition(
-            Stream.@Nullable Trim trim, boolean makesStream, int idAt, @Nullable StreamId id, boolean seqGiven) {}
+    record Addition(Stream.@Nullable Trim trim, boolean makesStream, int idAt, @Nullable StreamId id, boolean seqGiven,
+            StreamCommands.@Nullable References references, int idempotentAt) {}
 
     /** Reads the options, or replies an error and answers null. */
     static @Nullable Addition addition(Call call, boolean xadd) {
@@ -175,6 +177,8 @@ final class StreamArguments {
         private long limit;
         private boolean limitGiven;
         private boolean makesStream = true;
+        private StreamCommands.@Nullable References references;
+        private int idempotentAt;
 
         AdditionParser(Call call, boolean xadd) {
             this.call = call;
@@ -201,6 +205,14 @@ final class StreamArguments {
                     }
                 } else if (xadd && args.is(i, "NOMKSTREAM")) {
                     makesStream = false;
+                } else if (references == null && call.isLevel3() && StreamCommands.references(args, i) != null) {
+                    references = StreamCommands.references(args, i);
+                } else if (xadd && call.isLevel3()
+                        && (more && args.is(i, "IDMPAUTO") || i + 2 < count && args.is(i, "IDMP"))) {
+                    if (!readsIdempotency(i)) {
+                        return null;
+                    }
+                    i += args.is(i, "IDMP") ? 2 : 1;
                 } else if (xadd) {
                     return withId(i);
                 } else {
@@ -209,6 +221,18 @@ final class StreamArguments {
                 }
             }
             return done(i, null, true);
+        }
+
+        private boolean readsIdempotency(int i) {
+            boolean explicit = args.is(i, "IDMP");
+            String error = idempotentAt > 0 ? "IDMP/IDMPAUTO specified multiple times"
+                    : args.length(i + 1) == 0 ? (explicit ? "IDMP" : "IDMPAUTO") + " requires a non-empty producer ID"
+                    : explicit && args.length(i + 2) == 0 ? "IDMP requires a non-empty idempotent ID" : null;
+            if (error != null) {
+                call.reply().error("ERR syntax error, " + error);
+            }
+            idempotentAt = i;
+            return error == null;
         }
 
         private @Nullable Addition withId(int i) {
@@ -221,6 +245,10 @@ final class StreamArguments {
                     : StreamArguments.parse(array, offset, length, 0);
             if (id == null || (partial && end(array, offset, offset + length - 2, (byte) '-') < offset + length - 2)) {
                 call.reply().error(StreamError.INVALID_ID);
+                return null;
+            }
+            if (idempotentAt > 0 && !call.isReplay()) {
+                call.reply().error("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
                 return null;
             }
             return done(i, id, !partial);
@@ -272,7 +300,7 @@ final class StreamArguments {
         }
 
         private @Nullable Addition done(int idAt, @Nullable StreamId id, boolean seqGiven) {
-            boolean written = trims && !call.isPast(call.nowMillis());
+            boolean written = trims && call.isReplay();
             if (written) {
                 // Redis wrote to the file how much it had trimmed, and left the limit beside it.
                 limitGiven = false;
@@ -292,7 +320,7 @@ final class StreamArguments {
                 limit = entries <= 0 ? 10_000 : Math.min(entries, 1_000_000);
             }
             Stream.Trim trim = trims ? new Stream.Trim(maxLength, minId, approximate, limit) : null;
-            return new Addition(trim, makesStream, idAt, id, seqGiven);
+            return new Addition(trim, makesStream, idAt, id, seqGiven, references, idempotentAt);
         }
 
         private boolean isByte(int i, char c) {

@@ -32,6 +32,12 @@ public final class StreamClaimCommands {
                             + "id]")
                     .doc("5.0.0", "O(log N) for each id, N = pending entries",
                             "Gives pending entries to another consumer."),
+            write("xnack", -7, StreamRelease::run, FAST).of("stream").level3().silent()
+                    .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
+                    .syntax("key group mode=(SILENT | FAIL | FATAL) IDS ids=(numids:integer id...) "
+                            + "[RETRYCOUNT count:integer] [FORCE]")
+                    .doc("8.8.0", "O(log N) for each id, N = pending entries",
+                            "Releases pending entries, so that any consumer can claim them at once."),
             write("xautoclaim", -6, StreamClaimCommands::xautoclaim, FAST).of("stream").silent()
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
                     .tips("nondeterministic_output")
@@ -153,12 +159,12 @@ public final class StreamClaimCommands {
                 return false;
             }
             place = group.add(consumer, id.ms(), id.seq(), claim.deliveredAt, 1);
-        } else if (claim.minIdleMillis != 0
+        } else if (claim.minIdleMillis != 0 && !group.isReleased(place)
                 && call.nowMillis() - group.deliveredAt(place) < claim.minIdleMillis) {
             return false;
         }
         group.give(place, consumer);
-        long counted = group.deliveries(place) + (claim.justId ? 0 : 1);
+        long counted = claim.justId ? group.deliveries(place) : redelivered(call, group.deliveries(place));
         group.delivered(place, claim.deliveredAt, claim.deliveries >= 0 ? claim.deliveries : counted);
         consumer.active(call.nowMillis());
         return true;
@@ -223,9 +229,10 @@ public final class StreamClaimCommands {
                 place = pending.ceiling(id.ms(), id.seq());
                 continue;
             }
-            if (minIdleMillis == 0 || now - group.deliveredAt(place) >= minIdleMillis) {
+            if (minIdleMillis == 0 || group.isReleased(place) || now - group.deliveredAt(place) >= minIdleMillis) {
                 group.give(place, consumer);
-                group.delivered(place, now, group.deliveries(place) + (justId ? 0 : 1));
+                group.delivered(place, now, justId ? group.deliveries(place)
+                        : redelivered(call, group.deliveries(place)));
                 consumer.active(now);
                 claimed.add(id);
             }
@@ -252,7 +259,12 @@ public final class StreamClaimCommands {
         }
     }
 
-    private static int findGroup(Call call, int ref) {
+    /** Returns the delivery count after one more delivery. The highest count marks a fatal failure, and stays. */
+    static long redelivered(Call call, long deliveries) {
+        return deliveries == Long.MAX_VALUE && call.isLevel3() ? deliveries : deliveries + 1;
+    }
+
+    static int findGroup(Call call, int ref) {
         int found = ref == MISSING
                 ? -1
                 : StreamGroupCommands.findGroup(call.args(), Streams.at(call.db(), ref), 2);

@@ -19,6 +19,7 @@ import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the entries of streams. The table is the contents page; methods follow in its order. */
@@ -28,9 +29,10 @@ public final class StreamCommands {
                     .export(Export.WITH_ID).key("RW UPDATE", 1)
                     .notes("UPDATE instead of INSERT because of the optional trimming feature")
                     .tips("nondeterministic_output")
-                    .syntax("key [NOMKSTREAM^6.2.0] [trim=(strategy=(MAXLEN | MINID^6.2.0) [operator=(equal== | "
-                            + "approximately=~)] threshold [LIMIT count:integer^6.2.0])] id_or_auto=(auto_id=* | id) "
-                            + "field_value=(field value)...")
+                    .syntax("key [NOMKSTREAM^6.2.0] [condition=(KEEPREF | DELREF | ACKED)^8.2.0] [idmp=(IDMPAUTO "
+                            + "pid | IDMP ids=(pid iid))^8.6.0] [trim=(strategy=(MAXLEN | MINID^6.2.0) "
+                            + "[operator=(equal== | approximately=~)] threshold [LIMIT count:integer^6.2.0])] "
+                            + "id_or_auto=(auto_id=* | id) field_value=(field value)...")
                     .doc("5.0.0", "O(1), and O(N) with trimming, N = entries removed",
                             "Adds an entry to a stream, creating the key if it is missing."),
             read("xlen", 2, StreamCommands::xlen, FAST).of("stream").key("RO", 1)
@@ -48,12 +50,13 @@ public final class StreamCommands {
                     .doc("5.0.0", "O(1) for each id", "Deletes entries of a stream."),
             write("xdelex", -5, StreamCommands::xdelex, FAST).of("stream").event("xdel")
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
+                    .syntax("key [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
                     .doc("8.2.0", "O(1) for each id and group",
                             "Deletes entries of a stream, and says what becomes of groups that have them pending."),
             write("xtrim", -4, StreamCommands::xtrim).of("stream").event("xtrim").key("RW DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key trim=(strategy=(MAXLEN | MINID^6.2.0) [operator=(equal== | approximately=~)] "
-                            + "threshold [LIMIT count:integer^6.2.0])")
+                            + "threshold [LIMIT count:integer^6.2.0] [condition=(KEEPREF | DELREF | ACKED)^8.2.0])")
                     .doc("5.0.0", "O(N), N = entries removed", "Removes entries from the beginning of a stream."),
             write("xsetid", -3, StreamCommands::xsetid, DENYOOM, FAST).of("stream").event("xsetid")
                     .key("RW UPDATE", 1)
@@ -89,6 +92,10 @@ public final class StreamCommands {
             call.reply().nil();
             return;
         }
+        if (addition.idempotentAt() > 0 && ref != MISSING
+                && IdempotencyCommands.repliesDuplicate(call, ref, addition)) {
+            return;
+        }
         var fields = new StreamArguments.Fields(args, fieldsAt);
         StreamId last = ref == MISSING ? StreamId.ZERO : Streams.at(call.db(), ref).last();
         String error = last.isMax() ? StreamError.EXHAUSTED : Stream.fits(fields) ? null : StreamError.TOO_LARGE;
@@ -101,7 +108,14 @@ public final class StreamCommands {
                 ? Streams.create(call.keyspace(), call.db(), args.array(), args.offset(1), args.length(1))
                 : Streams.forWrite(call.db(), ref);
         stream.add(id, fields, call.keyspace().limits());
-        if (addition.trim() != null && stream.trim(addition.trim()) > 0) {
+        if (addition.references() != null || addition.idempotentAt() > 0) {
+            call.rewrite().add("XADD", args.copy(1), id,
+                    IntStream.range(fieldsAt, args.count()).mapToObj(args::copy).toList());
+        }
+        if (addition.idempotentAt() > 0) {
+            IdempotencyCommands.record(call, stream, addition, id);
+        }
+        if (StreamTrim.run(call, stream, addition) > 0) {
             call.also(KeyspaceEvents.STREAM, "xtrim", 1);
         }
         StreamReplies.id(call, id);
@@ -211,11 +225,14 @@ public final class StreamCommands {
         if (addition == null) {
             return;
         }
+        if (addition.references() != null) {
+            call.rewrite().replaceCommand();
+        }
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().integer(0);
         } else if (!call.refusesType(ref, ValueType.STREAM) && addition.trim() != null) {
-            long trimmed = Streams.forWrite(call.db(), ref).trim(addition.trim());
+            long trimmed = StreamTrim.run(call, Streams.forWrite(call.db(), ref), addition);
             if (trimmed == 0) {
                 call.quiet();
             }
@@ -348,7 +365,7 @@ public final class StreamCommands {
         return new Deletion(stream, references == null ? References.KEEPREF : references, ids);
     }
 
-    private static @Nullable References references(Args args, int i) {
+    static @Nullable References references(Args args, int i) {
         return args.is(i, "KEEPREF") ? References.KEEPREF
                 : args.is(i, "DELREF") ? References.DELREF
                 : args.is(i, "ACKED") ? References.ACKED

@@ -59,6 +59,7 @@ public final class StreamGroupCommands {
                     .doc("5.0.0", "O(log N) for each id, N = pending entries", "Acknowledges pending entries."),
             write("xackdel", -6, StreamGroupCommands::xackdel, FAST).of("stream").event("xdel")
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
+                    .syntax("key group [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
                     .doc("8.2.0", "O(log N) for each id and group, N = pending entries",
                             "Acknowledges pending entries and deletes them."),
             read("xpending", -3, StreamGroupCommands::xpending).of("stream").key("RO ACCESS", 1)
@@ -423,14 +424,14 @@ public final class StreamGroupCommands {
             }
             long pending = ids == group.pending() ? place : group.pending().find(ms, seq);
             long idleMillis = call.nowMillis() - group.deliveredAt(pending);
-            if (range.minIdleMillis() != 0 && idleMillis < range.minIdleMillis()) {
+            if (!group.isReleased(pending) && range.minIdleMillis() != 0 && idleMillis < range.minIdleMillis()) {
                 continue;
             }
             shown++;
             reply.array(4);
             StreamReplies.id(call, ms, seq);
-            reply.bulk(group.owner(pending).name());
-            reply.integer(Math.max(0, idleMillis));
+            reply.bulk(group.ownerName(pending));
+            reply.integer(group.isReleased(pending) ? -1 : Math.max(0, idleMillis));
             reply.integer(group.deliveries(pending));
         }
         reply.arrayLength(mark, shown);

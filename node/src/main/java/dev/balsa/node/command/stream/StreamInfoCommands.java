@@ -12,6 +12,7 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.IdMap;
+import dev.balsa.node.engine.value.IdempotentProducers;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamCursor;
@@ -128,8 +129,12 @@ public final class StreamInfoCommands {
             count = call.number() < 0 ? FULL_COUNT : call.number();
         }
         Stream stream = Streams.at(call.db(), ref);
-        call.reply().map(full ? 9 : 10);
+        IdempotentProducers producers = stream.producers();
+        call.reply().map((full ? 9 : 10) + (producers == null ? 0 : 6));
         counters(call, stream);
+        if (producers != null) {
+            IdempotencyCommands.replyInfo(call, producers);
+        }
         if (full) {
             call.reply().bulk("entries");
             StreamReplies.entries(call, stream, stream.range(StreamId.ZERO, StreamId.MAX, false), count);
@@ -172,17 +177,20 @@ public final class StreamInfoCommands {
     private static void group(Call call, Stream stream, StreamGroup group, long count) {
         RespWriter reply = call.reply();
         IdMap pending = group.pending();
-        reply.map(7);
+        reply.map(group.releasedCount() == 0 ? 7 : 8);
         reply.entry("name", group.name());
         progress(call, stream, group);
         reply.entry("pel-count", pending.size());
+        if (group.releasedCount() > 0) {
+            reply.entry("nacked-count", group.releasedCount());
+        }
         reply.bulk("pending");
         reply.array(count == 0 ? pending.size() : Math.min(count, pending.size()));
         long left = count == 0 ? Long.MAX_VALUE : count;
         for (long place = pending.first(); place != IdMap.NONE && left > 0; place = pending.next(place), left--) {
             reply.array(4);
             StreamReplies.id(call, pending.ms(place), pending.seq(place));
-            reply.bulk(group.owner(place).name());
+            reply.bulk(group.ownerName(place));
             reply.integer(group.deliveredAt(place));
             reply.integer(group.deliveries(place));
         }

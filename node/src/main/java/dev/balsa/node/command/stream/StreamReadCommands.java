@@ -40,7 +40,8 @@ public final class StreamReadCommands {
                     .export(Export.WITHOUT_WAITING)
                     .keysAfter("RO ACCESS", "STREAMS", 4)
                     .syntax("GROUP group_consumer=(group consumer) [COUNT count:integer] [BLOCK "
-                            + "milliseconds:integer] [NOACK] STREAMS streams=(key... id...)")
+                            + "milliseconds:integer] [CLAIM min-idle-time:integer^8.4.0] [NOACK] STREAMS "
+                            + "streams=(key... id...)")
                     .doc("5.0.0", "O(N) for each stream, N = entries replied",
                             "Replies with entries that no consumer of the group was given, or with those that this"
                                     + " one was given and has not acknowledged."));
@@ -77,6 +78,9 @@ public final class StreamReadCommands {
         private long count;
         private long timeoutMillis = NEVER_WAITS;
         private boolean pends = true;
+
+        /** The option CLAIM; negative without it. */
+        private long minIdleMillis = -1;
         private int groupAt;
         private int streamsAt;
         private int streams;
@@ -157,6 +161,10 @@ public final class StreamReadCommands {
                         return false;
                     }
                     count = Math.max(0, call.number());
+                } else if (args.is(i, "CLAIM") && more > 0 && call.isLevel3()) {
+                    if (!readsClaim(++i)) {
+                        return false;
+                    }
                 } else if (args.is(i, "STREAMS") && more > 0) {
                     streamsAt = i + 1;
                     if (more % 2 != 0) {
@@ -189,6 +197,17 @@ public final class StreamReadCommands {
                 return false;
             }
             return true;
+        }
+
+        private boolean readsClaim(int i) {
+            if (!grouped) {
+                call.reply().error("ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+                return false;
+            }
+            boolean valid = call.readsInteger(i, "ERR min-idle-time is not an integer or out of range")
+                    && call.readsRange(i, 0, Long.MAX_VALUE, "ERR min-idle-time must be a positive integer");
+            minIdleMillis = call.number();
+            return valid;
         }
 
         private boolean readsTimeout(int i) {
@@ -270,26 +289,64 @@ public final class StreamReadCommands {
             Stream stream = Streams.forWrite(call.db(), ref);
             StreamGroup group = stream.groupForWrite(findGroup(stream));
             StreamConsumer consumer = StreamGroupCommands.consumer(call, group, streamsAt + i, groupAt + 1);
+            if (minIdleMillis >= 0) {
+                call.rewrite().add("XGROUP", "CREATECONSUMER", args.copy(streamsAt + i), group.name(), consumer.name());
+            }
             if (!after.isMax()) {
                 begin(i);
-                history(stream, group, consumer, after.next());
+                history(i, stream, group, consumer, after.next());
                 return true;
             }
             StreamId last = group.last();
-            if (stream.size() == 0 || stream.lastThere().compareTo(last) <= 0) {
+            List<StreamId> idle = minIdleMillis < 0 ? List.of() : group.idleSince(call.nowMillis() - minIdleMillis,
+                    count == 0 ? Long.MAX_VALUE : count, stream::has);
+            if (idle.isEmpty() && (stream.size() == 0 || stream.lastThere().compareTo(last) <= 0)) {
                 return false;
             }
             begin(i);
             int mark = call.reply().arrayLater();
-            int entries = 0;
+            idle.forEach(id -> claim(i, stream, group, consumer, id));
+            int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
-            while ((count == 0 || entries < count) && cursor.next()) {
+            while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {
                 Streams.deliver(stream, group, consumer, cursor, pends, call.nowMillis());
-                StreamReplies.entry(call, stream, cursor);
+                if (minIdleMillis < 0) {
+                    StreamReplies.entry(call, stream, cursor);
+                } else {
+                    if (pends) {
+                        exportDelivery(i, group, cursor.id());
+                    }
+                    StreamReplies.claimedEntry(call, stream, cursor, 0, 0);
+                }
                 entries++;
+            }
+            if (minIdleMillis >= 0 && entries > idle.size()) {
+                call.rewrite().add("XGROUP", "SETID", args.copy(streamsAt + i), group.name(), group.last(),
+                        "ENTRIESREAD", Math.max(StreamGroup.UNKNOWN, group.entriesRead()));
             }
             call.reply().arrayLength(mark, entries);
             return true;
+        }
+
+        private void claim(int i, Stream stream, StreamGroup group, StreamConsumer consumer, StreamId id) {
+            long place = group.pending().find(id.ms(), id.seq());
+            StreamCursor cursor = stream.range(id, id, false);
+            var _ = cursor.next();
+            long deliveries = group.deliveries(place);
+            StreamReplies.claimedEntry(call, stream, cursor, call.nowMillis() - group.deliveredAt(place), deliveries);
+            group.give(place, consumer);
+            group.delivered(place, call.nowMillis(), StreamClaimCommands.redelivered(call, deliveries));
+            consumer.active(call.nowMillis());
+            exportDelivery(i, group, id);
+        }
+
+        /** What CLAIM takes depends on the time, so the change stream names each entry. */
+        private void exportDelivery(int i, StreamGroup group, StreamId id) {
+            if (minIdleMillis >= 0) {
+                long place = group.pending().find(id.ms(), id.seq());
+                call.rewrite().add("XCLAIM", args.copy(streamsAt + i), group.name(), group.ownerName(place), 0, id,
+                        "TIME", call.nowMillis(), "RETRYCOUNT", group.deliveries(place), "FORCE", "JUSTID");
+            }
         }
 
         private void begin(int i) {
@@ -300,7 +357,7 @@ public final class StreamReadCommands {
         }
 
         /** What the consumer was given and has not acknowledged. */
-        private void history(Stream stream, StreamGroup group, StreamConsumer consumer, StreamId from) {
+        private void history(int i, Stream stream, StreamGroup group, StreamConsumer consumer, StreamId from) {
             int mark = call.reply().arrayLater();
             int entries = 0;
             IdMap ids = consumer.pending();
@@ -310,7 +367,9 @@ public final class StreamReadCommands {
                 StreamId id = new StreamId(ids.ms(place), ids.seq(place));
                 if (StreamReplies.entryOrNil(call, stream, id)) {
                     long pending = group.pending().find(id.ms(), id.seq());
-                    group.delivered(pending, call.nowMillis(), group.deliveries(pending) + 1);
+                    group.delivered(pending, call.nowMillis(), StreamClaimCommands.redelivered(call,
+                            group.deliveries(pending)));
+                    exportDelivery(i, group, id);
                 }
                 entries++;
             }

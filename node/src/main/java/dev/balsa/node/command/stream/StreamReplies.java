@@ -38,8 +38,20 @@ final class StreamReplies {
 
     /** The entry under the cursor: an array of its id and its fields. */
     static void entry(Call call, Stream stream, StreamCursor entry) {
+        call.reply().array(2);
+        idAndFields(call, stream, entry);
+    }
+
+    /** An entry of XREADGROUP CLAIM, which also has its idle time and its earlier deliveries. */
+    static void claimedEntry(Call call, Stream stream, StreamCursor entry, long idleMillis, long deliveries) {
+        call.reply().array(4);
+        idAndFields(call, stream, entry);
+        call.reply().integer(idleMillis);
+        call.reply().integer(deliveries);
+    }
+
+    private static void idAndFields(Call call, Stream stream, StreamCursor entry) {
         RespWriter reply = call.reply();
-        reply.array(2);
         id(call, entry.ms(), entry.seq());
         int fields = entry.fieldCount();
         reply.array(2L * fields);

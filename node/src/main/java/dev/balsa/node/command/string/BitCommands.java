@@ -40,7 +40,8 @@ public final class BitCommands {
                     .doc("2.8.7", "O(N), N = bytes looked at", "Finds the first bit of a string that is set or clear."),
             write("bitop", -4, BitCommands::bitOp, DENYOOM).of("bitmap").eventOrDel("set").key("OW UPDATE", 2)
                     .keys("RO ACCESS", 3, -1, 1)
-                    .syntax("operation destkey:key key@1...")
+                    .syntax("operation=(AND | OR | XOR | NOT | DIFF^8.2.0 | DIFF1^8.2.0 | ANDOR^8.2.0 | "
+                            + "ONE^8.2.0) destkey:key key@1...")
                     .doc("2.6.0", "O(N), N = bytes of all sources", "Combines strings bit by bit into another."),
             write("bitfield", -2, BitFields::bitField, DENYOOM).of("bitmap").event("setbit")
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
@@ -108,7 +109,7 @@ public final class BitCommands {
         call.reply().integer(one[0] >> 7 - (bit & 7) & 1);
     }
 
-    // BITCOUNT key [start end [BYTE | BIT]]
+    // BITCOUNT key [start [end [BYTE | BIT]]]
     private static void bitCount(Call call) {
         Args args = call.args();
         int ref = call.findOrZero(1, ValueType.STRING);
@@ -118,7 +119,12 @@ public final class BitCommands {
         long length = Strings.length(call.db(), ref);
         long from = 0;
         long to = length * 8 - 1;
-        if (args.count() == 4 || args.count() == 5) {
+        if (args.count() == 3 && call.isLevel3()) {
+            if (!call.readsInteger(2, SYNTAX)) {
+                return;
+            }
+            from = Math.min(fromEnd(call.number(), length), length) * 8;
+        } else if (args.count() == 4 || args.count() == 5) {
             if (!call.readsStartAndStop(2)) {
                 return;
             }
@@ -223,18 +229,25 @@ public final class BitCommands {
         return Math.max(0, index < 0 ? index + total : index);
     }
 
-    // BITOP <AND | OR | XOR | NOT> destkey key [key ...]
+    // BITOP <AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE> destkey key [key ...]
     private static void bitOp(Call call) {
         Args args = call.args();
         Database db = call.db();
         Bits.Operation operation = operation(args);
-        if (operation == null) {
+        if (operation == null || operation.isRecent() && !call.isLevel3()) {
             call.reply().error(SYNTAX);
             return;
         }
         if (operation == Bits.Operation.NOT && args.count() != 4) {
             call.reply().error(NOT_ONE_SOURCE);
             return;
+        }
+        if (operation.isRecent()) {
+            if (operation != Bits.Operation.ONE && args.count() < 5) {
+                call.reply().error("ERR BITOP " + operation + " must be called with at least two source keys.");
+                return;
+            }
+            call.rewrite().result(2);
         }
         int length = 0;
         boolean intoSource = false;
@@ -256,7 +269,11 @@ public final class BitCommands {
             byte[] piece = new byte[Math.min(length, PIECE_BYTES)];
             for (int at = 0; at < length; at += PIECE_BYTES) {
                 int bytes = Math.min(PIECE_BYTES, length - at);
-                combine(call, operation, at, piece, bytes);
+                if (operation.isRecent()) {
+                    select(call, operation, at, piece, bytes);
+                } else {
+                    combine(call, operation, at, piece, bytes);
+                }
                 if (at == 0 && bytes < length) {
                     reserve(call, length);
                 }
@@ -284,6 +301,20 @@ public final class BitCommands {
         if (ref == MISSING || Strings.length(db, ref) < length) {
             db.setRange(args.array(), args.offset(2), args.length(2), length - 1, new byte[1], 0, 1);
         }
+    }
+
+    private static void select(Call call, Bits.Operation operation, int at, byte[] piece, int bytes) {
+        byte[] others = new byte[bytes];
+        byte[] repeated = new byte[bytes];
+        for (int i = 4; i < call.args().count(); i++) {
+            readBytes(call.db(), call.peek(i), at, piece, bytes);
+            for (int j = 0; j < bytes; j++) {
+                repeated[j] = (byte) (repeated[j] | others[j] & piece[j]);
+                others[j] = (byte) (others[j] | piece[j]);
+            }
+        }
+        readBytes(call.db(), call.peek(3), at, piece, bytes);
+        Bits.select(operation, piece, others, repeated);
     }
 
     private static void combine(Call call, Bits.Operation operation, int at, byte[] piece, int bytes) {

@@ -74,7 +74,34 @@ final class Bits {
         AND,
         OR,
         XOR,
-        NOT
+        NOT,
+        DIFF,
+        DIFF1,
+        ANDOR,
+        ONE;
+
+        /** Whether it came with Redis 8.2. */
+        boolean isRecent() {
+            return compareTo(NOT) > 0;
+        }
+    }
+
+    /**
+     * Computes one of the recent operations from three masks.
+     *
+     * @param first the bits of the first source; receives the result
+     * @param others the bits that are set in any other source
+     * @param repeated the bits that are set in more than one of the other sources
+     */
+    static void select(Operation operation, byte[] first, byte[] others, byte[] repeated) {
+        for (int i = 0; i < others.length; i++) {
+            first[i] = (byte) switch (operation) {
+                case DIFF -> first[i] & ~others[i];
+                case DIFF1 -> ~first[i] & others[i];
+                case ANDOR -> first[i] & others[i];
+                default -> (first[i] ^ others[i]) & ~repeated[i];
+            };
+        }
     }
 
     /** Combines {@code into[0, length)} with as many bytes from memory. NOT takes these alone. */
@@ -87,7 +114,7 @@ final class Bits {
                 case AND -> old & word;
                 case OR -> old | word;
                 case XOR -> old ^ word;
-                case NOT -> ~word;
+                default -> ~word;
             };
             LONGS.set(into, i, combined);
         }
@@ -97,7 +124,7 @@ final class Bits {
                 case AND -> into[i] & one;
                 case OR -> into[i] | one;
                 case XOR -> into[i] ^ one;
-                case NOT -> ~one;
+                default -> ~one;
             };
         }
     }

@@ -12,6 +12,7 @@ import static dev.balsa.proto.command.CommandFlag.FAST;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.LongDouble;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Database;
@@ -38,6 +39,13 @@ public final class CounterCommands {
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key decrement:integer")
                     .doc("1.0.0", "O(1)", "Subtracts a number from the integer in a key; a missing key counts as 0."),
+            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").level3()
+                    .events(BoundedIncrement::announce).export(Export.WHAT_IS_LEFT).key("RW ACCESS UPDATE", 1)
+                    .syntax("key [increment=(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] [LBOUND "
+                            + "lowerbound] [UBOUND upperbound] [expiration=(EX seconds:integer | PX "
+                            + "milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
+                            + "unix-time-milliseconds:unix-time | PERSIST)] [ENX]")
+                    .doc("8.8.0", "O(1)", "Adds to the number in a key within bounds, and sets its TTL."),
             write("incrbyfloat", 3, CounterCommands::incrByFloat, DENYOOM, FAST).of("string")
                     .event("incrbyfloat")
                     .key("RW ACCESS UPDATE", 1)

@@ -83,7 +83,7 @@ public record SetOptions(
         return new SetOptions(nx, xx, get, keepTtl, persist, unit, timeAt, comparison, operandAt);
     }
 
-    private static ExpireTime.@Nullable Unit unit(Args args, int i) {
+    static ExpireTime.@Nullable Unit unit(Args args, int i) {
         if (args.is(i, "EX")) {
             return ExpireTime.Unit.SECONDS;
         }

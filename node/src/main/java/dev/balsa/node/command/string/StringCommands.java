@@ -41,8 +41,9 @@ public final class StringCommands {
                     .events(set -> announceSet(set, 3)).export(Export.TIMED)
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
                     .notes("RW and ACCESS due to the optional `GET` argument")
-                    .syntax("key value [condition=(NX | XX)^2.6.12] [GET^6.2.0] [expiration=(EX "
-                            + "seconds:integer^2.6.12 | PX milliseconds:integer^2.6.12 | EXAT "
+                    .syntax("key value [condition=(NX | XX | IFEQ ifeq-value^8.4.0 | IFNE ifne-value^8.4.0 | "
+                            + "IFDEQ ifdeq-digest^8.4.0 | IFDNE ifdne-digest^8.4.0)^2.6.12] [GET^6.2.0] "
+                            + "[expiration=(EX seconds:integer^2.6.12 | PX milliseconds:integer^2.6.12 | EXAT "
                             + "unix-time-seconds:unix-time^6.2.0 | PXAT unix-time-milliseconds:unix-time^6.2.0 | "
                             + "KEEPTTL^6.0.0)]")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key, whatever type was there before."),
@@ -58,9 +59,16 @@ public final class StringCommands {
             write("delex", -2, StringCommands::delEx, FAST).of("string")
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
                     .key("RW DELETE VARIABLE_FLAGS", 1)
+                    .syntax("key [condition=(IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE "
+                            + "ifdne-digest)]")
                     .doc("8.4.0", "O(1) by value, O(N) by digest, N = length of the string",
                             "Removes a key if its string value or the digest of it is, or is not, the given one."),
+            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").level3()
+                    .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
+                    .key("RM DELETE", 1).syntax("key value")
+                    .doc("9.0.0", "O(1)", "Removes a key if its string value is the given one."),
             read("digest", 2, StringCommands::digest, FAST).of("string").key("RO ACCESS", 1)
+                    .syntax("key")
                     .doc("8.4.0", "O(N), N = length of the string",
                             "Replies with the XXH3 digest of the string value of a key."),
             write("getex", -2, StringCommands::getEx, FAST).of("string")
@@ -108,6 +116,9 @@ public final class StringCommands {
             write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS).of("string")
                     .events(set -> announceSet(set, 2)).export(Export.WHAT_IS_LEFT)
                     .keys(new KeySpec("OW UPDATE", null, 1, new KeySpec.Count(0, 1, 2)))
+                    .syntax("numkeys:integer data=(key value)... [condition=(NX | XX)] [expiration=(EX "
+                            + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
+                            + "unix-time-milliseconds:unix-time | KEEPTTL)]")
                     .doc("8.4.0", "O(N), N = keys", "Sets the string values and one time to live of several keys."),
             write("setnx", 3, StringCommands::setNx, DENYOOM, FAST).of("string").event("set")
                     .key("OW INSERT", 1)
@@ -228,6 +239,14 @@ public final class StringCommands {
             call.remove(1);
         }
         call.reply().integer(removes ? 1 : 0);
+    }
+
+    // DELIFEQ key value
+    private static void delIfEq(Call call) {
+        int ref = call.findOrZero(1, ValueType.STRING);
+        if (ref != MISSING) {
+            call.reply().integer(Comparison.IFEQ.holds(call, ref, 2) && call.remove(1) ? 1 : 0);
+        }
     }
 
     // DIGEST key

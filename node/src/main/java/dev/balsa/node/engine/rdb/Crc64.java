@@ -39,6 +39,30 @@ final class Crc64 {
         return state;
     }
 
+    /**
+     * Returns the checksum of what {@code crc} covers, followed by zero bytes. The checksum is linear, so this tells
+     * how a change at the beginning of a file changes it, in logarithmic time.
+     */
+    static long withZeros(long crc, long count) {
+        long result = crc;
+        long power = 1L << 55; // x to the eighth, reflected
+        for (long left = count; left != 0; left >>>= 1) {
+            result = (left & 1) == 0 ? result : multiply(result, power);
+            power = multiply(power, power);
+        }
+        return result;
+    }
+
+    private static long multiply(long a, long b) {
+        long product = 0;
+        long shifted = b;
+        for (long bits = a; bits != 0; bits <<= 1) {
+            product ^= bits < 0 ? shifted : 0;
+            shifted = (shifted >>> 1) ^ ((shifted & 1) == 0 ? 0 : POLYNOMIAL_REFLECTED);
+        }
+        return product;
+    }
+
     /** Of four bytes that are followed by so many more. */
     private static long effect(int four, int more) {
         return TABLE[256 * (more + 3) + (four & 0xff)] ^ TABLE[256 * (more + 2) + ((four >>> 8) & 0xff)]

@@ -34,7 +34,8 @@ public final class DumpPayload {
     public static byte @Nullable [] dump(Database database, int ref, int most) {
         EntryView entry = database.entry(ref);
         try {
-            return payload(ValueFormat.code(entry), most, out -> ValueFormat.write(entry, out));
+            int code = ValueFormat.code(entry, RdbDialect.REDIS_8_8);
+            return payload(code, most, out -> ValueFormat.write(entry, code, out));
         } catch (RdbOutput.TooLongException e) {
             return null;
         } catch (IOException e) {
@@ -44,7 +45,13 @@ public final class DumpPayload {
 
     /** The payload of a key and value. */
     public static byte[] dump(EntryView entry) {
-        return payload(ValueFormat.code(entry), out -> ValueFormat.write(entry, out));
+        return dump(entry, RdbDialect.REDIS_8_8);
+    }
+
+    /** Returns the nearest payload that a dialect has. */
+    public static byte[] dump(EntryView entry, RdbDialect dialect) {
+        int code = ValueFormat.code(entry, dialect);
+        return payload(code, out -> ValueFormat.write(entry, code, out));
     }
 
     /** The payload of a stream without entries that has the consumer groups of this one. */
@@ -76,26 +83,44 @@ public final class DumpPayload {
 
     private static byte[] payload(int code, int most, Body body) throws IOException {
         RdbOutput out = new RdbOutput(64, most);
-        out.writeByte(code);
+        out.writeByte(code & 0xff);
         body.write(out);
-        out.writeShort(HashFormat.isTimed(code) ? RdbFormat.VERSION_FIELD_EXPIRY : RdbFormat.VERSION);
+        out.writeShort(RdbFormat.version(code));
         out.writeChecksum();
         return out.toByteArray();
     }
 
-    /** Whether version and checksum of {@code payload[offset, offset + length)} are right. */
+    /** Whether the checksum of {@code payload[offset, offset + length)} is right. Every version is accepted. */
     public static boolean verify(byte[] payload, int offset, int length) {
         if (length < FOOTER_BYTES) {
             return false;
         }
         int end = offset + length;
-        int version = (payload[end - FOOTER_BYTES] & 0xff) | ((payload[end - FOOTER_BYTES + 1] & 0xff) << 8);
         long written = 0;
         for (int i = 1; i <= RdbFormat.CHECKSUM_BYTES; i++) {
             written = (written << 8) | (payload[end - i] & 0xff);
         }
-        return version <= RdbFormat.VERSION_MAX
-                && written == Crc64.update(0, payload, offset, end - RdbFormat.CHECKSUM_BYTES);
+        return written == Crc64.update(0, payload, offset, end - RdbFormat.CHECKSUM_BYTES);
+    }
+
+    private static int version(byte[] payload, int end) {
+        return (payload[end - FOOTER_BYTES] & 0xff) | ((payload[end - FOOTER_BYTES + 1] & 0xff) << 8);
+    }
+
+    /** Returns how the previous release refuses a payload that only cluster level 3 accepts; null for any other. */
+    public static @Nullable Restored refusalBelowLevel3(byte[] payload, int offset, int length) {
+        if (length <= FOOTER_BYTES) {
+            return length == FOOTER_BYTES && version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY
+                    ? Restored.WRONG_VERSION_OR_CHECKSUM : null;
+        }
+        return version(payload, offset + length) > RdbFormat.VERSION_FIELD_EXPIRY ? Restored.WRONG_VERSION_OR_CHECKSUM
+                : payload[offset] >= RdbFormat.TYPE_STREAM_4 && verify(payload, offset, length) ? Restored.BAD_FORMAT
+                : null;
+    }
+
+    /** Whether a payload holds a stream that only {@link RdbDialect#REDIS_8_8} has. */
+    public static boolean hasStreamExtensions(byte[] payload, int offset) {
+        return payload[offset] == RdbFormat.TYPE_STREAM_5;
     }
 
     /**
@@ -109,7 +134,9 @@ public final class DumpPayload {
         }
         RdbInput in = new RdbInput(payload, offset, length - FOOTER_BYTES);
         try {
-            ValueFormat.read(in.readByte(), in, database, key, deadlineMillis, null);
+            int type = in.readByte();
+            boolean valkey = version(payload, offset + length) >= RdbFormat.VERSION_VALKEY;
+            ValueFormat.read(valkey ? RdbFormat.ofValkey(type) : type, in, database, key, deadlineMillis, null);
         } catch (IOException e) {
             return Restored.BAD_FORMAT;
         }

@@ -8,8 +8,11 @@ import dev.balsa.node.engine.value.PackedFields;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.node.engine.value.Ziplist;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     23   as 25, without the first deadline                              read (7.4 before its release)
  *     24   first deadline (8 bytes), count, { deadline, field, value } ...     read and written, of large hashes; a
  *          deadline is written like a length: 0 = none, else how much it is after the first, and 1
- *     22   count, { field, value, deadline (8 bytes, -1 = none) } ...       read, in files of Valkey (9.0)
+ *     22   count, { field, value, deadline (8 bytes, -1 = none) } ...       read and written, for Valkey 9
  *     25   first deadline (8 bytes), a listpack of field, value, deadline (0 = none) ..., rising     read and written
  *
  * zipmap:  count (1)  { length, field, length, spare (1), value, spare bytes } ...  0xff
@@ -45,6 +48,9 @@ final class HashFormat {
     private static final int OWN_DEADLINE_BYTES = 8;
     /** Redis allows 48 bits. */
     private static final long DEADLINE_MAX_MILLIS = (1L << 48) - 1;
+
+    /** The latest time that Redis and Balsa accept in a command; Valkey accepts any. */
+    private static final long SETTABLE_MAX_MILLIS = (1L << 46) - 1;
     private static final int ZIPMAP_WIDE = 254;
     private static final int ZIPMAP_END = 255;
 
@@ -60,7 +66,13 @@ final class HashFormat {
         return code >= TYPE_TIMED_EARLY && code <= TYPE_TIMED_LISTPACK;
     }
 
-    static int code(EntryView entry) {
+    static int code(EntryView entry, RdbDialect dialect) {
+        int code = code(entry);
+        return !isTimed(code) ? code : dialect == RdbDialect.VALKEY_9 ? TYPE_VALKEY_TIMED
+                : dialect.hasFieldTtls() ? code : TYPE_HASH;
+    }
+
+    private static int code(EntryView entry) {
         if (!entry.isLarge()) {
             return entry.hasFieldDeadlines() ? TYPE_TIMED_LISTPACK : TYPE_LISTPACK;
         }
@@ -72,7 +84,11 @@ final class HashFormat {
         return entry.isLarge() ? Target.HASHTABLE : null;
     }
 
-    static void write(EntryView entry, RdbOutput out) throws IOException {
+    static void write(EntryView entry, int code, RdbOutput out) throws IOException {
+        if (code != code(entry)) {
+            writeConverted(entry, code == TYPE_VALKEY_TIMED, out);
+            return;
+        }
         if (!entry.isLarge()) {
             writePacked(entry, out);
             return;
@@ -92,6 +108,43 @@ final class HashFormat {
             out.put(hash.name(field, view));
             out.put(hash.value(field, view));
         });
+    }
+
+    /** Writes a hash with field TTLs as Valkey's type 22, or without them as type 4. */
+    private static void writeConverted(EntryView entry, boolean withTtls, RdbOutput out) throws IOException {
+        StringView view = new StringView(entry.segment());
+        if (entry.isLarge()) {
+            LargeHash hash = (LargeHash) entry.large();
+            out.writeLength(hash.size());
+            hash.table().forEach(field -> {
+                out.put(hash.name(field, view));
+                out.put(hash.value(field, view));
+                putValkeyExpiry(withTtls, hash.deadline(field), out);
+            });
+            return;
+        }
+        PackedFields pack = new PackedFields(entry.segment());
+        List<Long> fields = new ArrayList<>();
+        long end = entry.valueOffset() + entry.valueLength();
+        for (long p = entry.valueOffset() + OWN_DEADLINE_BYTES; p < end; p = pack.next(p, 3)) {
+            fields.add(p);
+        }
+        out.writeLength(fields.size());
+        for (long field : fields) {
+            out.put(view.entry(field));
+            out.put(view.entry(pack.next(field)));
+            putValkeyExpiry(withTtls, pack.integer(pack.next(field, 2)), out);
+        }
+    }
+
+    private static void putValkeyExpiry(boolean wanted, long millis, RdbOutput out) {
+        try {
+            if (wanted) {
+                out.writeLong(millis == 0 ? -1 : millis);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void writePacked(EntryView entry, RdbOutput out) throws IOException {
@@ -199,7 +252,7 @@ final class HashFormat {
             in.readString();
             byte[] value = in.copyOfString();
             long deadline = in.readLong();
-            hash.add(name, value, deadline < 0 ? 0 : deadline(in, Math.max(1, deadline)));
+            hash.add(name, value, deadline < 0 ? 0 : Math.clamp(deadline, 1, SETTABLE_MAX_MILLIS));
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.balsa.node.engine.rdb;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+
 /** Numbers of the RDB format, as Redis documents them in its rdb.h. */
 final class RdbFormat {
     /**
@@ -11,11 +14,11 @@ final class RdbFormat {
     /** The version that is written where fields of hashes have deadlines: Redis 7.4 and later read it. */
     static final int VERSION_FIELD_EXPIRY = 12;
 
-    /** The newest version that is read: Redis 7.4's and 8.0's. */
-    static final int VERSION_MAX = 12;
+    /** The version that is written where streams have released entries or idempotent producers: that of Redis 8.8. */
+    static final int VERSION_STREAM_EXTENSIONS = 14;
 
-    /** The newest version of Valkey's own count that is read: 9.0's is 80, 9.2's 81, 10.0's 82. */
-    static final int VALKEY_VERSION_MAX = 82;
+    /** Valkey counts its versions from here on, and has types of its own from 22 on. */
+    static final int VERSION_VALKEY = 80;
 
     static final int MAGIC_BYTES = 9;
 
@@ -41,10 +44,14 @@ final class RdbFormat {
     static final int TYPE_STREAM = 15;
     static final int TYPE_STREAM_2 = 19;
     static final int TYPE_STREAM_3 = 21;
+    static final int TYPE_STREAM_4 = 26;
+    static final int TYPE_STREAM_5 = 27;
 
     /** A hash whose fields have deadlines, in files of Valkey. */
     static final int TYPE_VALKEY_HASH = 22;
 
+    /** No type has so high a number. */
+    static final int OPCODE_MIN = 200;
     static final int OPCODE_SLOT_INFO = 244;
     static final int OPCODE_FUNCTION2 = 245;
     static final int OPCODE_MODULE_AUX = 247;
@@ -89,13 +96,30 @@ final class RdbFormat {
         "hash (listpack)",
         "zset (listpack)", "list (quicklist 2)", "stream (version 2)", "set (listpack)", "stream (version 3)",
         "hash (with field expiry, preview)", "hash (listpack with field expiry, preview)", "hash (with field expiry)",
-        "hash (listpack with field expiry)"
+        "hash (listpack with field expiry)", "stream (version 4)", "stream (version 5)", "array",
+        "hash (template)", "hash (template)", "hash (template)", "hash (template)"
     };
 
     private RdbFormat() {}
 
     /** A value type's name for people. */
     static String typeName(int type) {
-        return type < TYPES.length ? TYPES[type] : "unknown";
+        return type >= 0 && type < TYPES.length ? TYPES[type] : "unknown";
+    }
+
+    /** Returns the lowest version that has a type. */
+    static int version(int type) {
+        return type == HashFormat.TYPE_VALKEY_TIMED ? VERSION_VALKEY : type == TYPE_STREAM_5 ? VERSION_STREAM_EXTENSIONS
+                : HashFormat.isTimed(type) ? VERSION_FIELD_EXPIRY : VERSION;
+    }
+
+    static byte[] magic(int version) {
+        return String.format(Locale.ROOT, version >= VERSION_VALKEY ? "VALKEY%03d" : "REDIS%04d", version)
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Returns the code by which a type of Valkey is known here; -1 for one that is not known. */
+    static int ofValkey(int type) {
+        return type < TYPE_VALKEY_HASH ? type : type == TYPE_VALKEY_HASH ? HashFormat.TYPE_VALKEY_TIMED : -1;
     }
 }

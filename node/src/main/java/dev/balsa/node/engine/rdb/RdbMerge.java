@@ -6,8 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,7 +66,7 @@ public final class RdbMerge {
         for (int i = 0; i < magic.length; i++) {
             magic[i] = (byte) in.readByte();
         }
-        version = Math.max(version, Integer.parseInt(new String(magic, 5, 4, StandardCharsets.US_ASCII)));
+        version = Math.max(version, Integer.parseInt(new String(magic, 6, 3, StandardCharsets.US_ASCII)));
         while (true) {
             long at = in.offset();
             int opcode = in.readByte();
@@ -111,7 +109,7 @@ public final class RdbMerge {
     }
 
     private void writeHead(RdbOutput out) throws IOException {
-        byte[] magic = String.format(Locale.ROOT, "REDIS%04d", version).getBytes(StandardCharsets.US_ASCII);
+        byte[] magic = RdbFormat.magic(version);
         out.writeBytes(magic, magic.length);
         for (Map.Entry<String, byte[]> field : fields.entrySet()) {
             out.writeByte(RdbFormat.OPCODE_AUX);

@@ -10,6 +10,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -257,6 +258,17 @@ final class RdbOutput {
             }
         }
         return flushed;
+    }
+
+    /** Replaces the first bytes of a file, which were {@code old}, and corrects the checksum. */
+    void replaceStart(byte[] old, byte[] replacement) throws IOException {
+        flush();
+        ByteBuffer bytes = ByteBuffer.wrap(replacement);
+        while (channel instanceof FileChannel file && bytes.hasRemaining()) {
+            var _ = file.write(bytes, bytes.position());
+        }
+        long difference = Crc64.update(0, old, 0, old.length) ^ Crc64.update(0, replacement, 0, old.length);
+        crc ^= Crc64.withZeros(difference, flushed - old.length);
     }
 
     private long flushedChecksum() throws IOException {

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads RDB files of the versions 1 to 12 into a keyspace: values, deadlines, access statistics, libraries of
+ * Loads RDB files of any version into a keyspace: values, deadlines, access statistics, libraries of
  * functions; data of modules are passed over. A value of an unknown type ends the loading. Whatever is wrong with a
  * file becomes an {@link RdbException} that names the byte; the keyspace then holds a part and is to be thrown away. Of
  * a foreign file only that is wrong which redis-server refuses, too: what it puts up with is mended, and told. Files of
@@ -23,9 +23,6 @@ public final class RdbReader {
     private static final long PROGRESS_BYTES = 1 << 20;
     private static final long SLICE_BYTES = 16 << 20;
     private static final int RECLAIMED = 1 << 16;
-    private static final String NEWER = ". The server that wrote the file is newer than this one: there, say"
-            + " CONFIG SET aof-use-rdb-preamble no, CONFIG SET appendonly yes and BGREWRITEAOF, and take its"
-            + " appendonlydir instead of the file";
 
     private final RdbInput in;
     private final Keyspace keyspace;
@@ -160,9 +157,8 @@ public final class RdbReader {
             throw in.problem("not an RDB file: it does not begin with REDIS and four digits");
         }
         int version = Integer.parseInt(header.substring(valkey ? 6 : 5));
-        if (version < 1 || version > (valkey ? RdbFormat.VALKEY_VERSION_MAX : RdbFormat.VERSION_MAX)) {
-            throw in.problem("version " + version + " is not known; 1 to " + RdbFormat.VERSION_MAX + " are"
-                    + (foreign ? NEWER : ""));
+        if (version < 1) {
+            throw in.problem("version " + version + " is not known");
         }
         return version;
     }
@@ -233,14 +229,15 @@ public final class RdbReader {
     }
 
     private void readKey(int type) throws IOException {
-        if (RdbFormat.typeName(type).equals("unknown")) {
-            throw in.problem("unknown kind of entry: " + type);
+        if (type >= RdbFormat.OPCODE_MIN) {
+            throw in.problem("unknown kind of entry: " + type + (foreign ? ". Metadata of modules, hash templates and"
+                    + " slot imports are not supported: use 'balsa migrate --by scan'" : ""));
         }
         in.readString();
         byte[] key = in.copyOfString();
         if (type == RdbFormat.TYPE_MODULE && foreign) {
             modules.skipKey(in, shown(key));
-        } else if (readValue(valkey && type == RdbFormat.TYPE_VALKEY_HASH ? HashFormat.TYPE_VALKEY_TIMED : type, key)) {
+        } else if (readValue(type, key)) {
             if (idleSeconds >= 0 || frequency >= 0) {
                 setStatistics(key);
             }
@@ -253,11 +250,12 @@ public final class RdbReader {
     }
 
     /** False if the key is left out, because it holds nothing. */
-    private boolean readValue(int type, byte[] key) throws IOException {
-        if (!ValueFormat.isKnown(type) || valkey && HashFormat.isTimed(type)) {
+    private boolean readValue(int written, byte[] key) throws IOException {
+        int type = valkey ? RdbFormat.ofValkey(written) : written;
+        if (!ValueFormat.isKnown(type)) {
             throw in.problem("the key '" + shown(key) + "' is a "
-                    + (valkey ? "value of a newer Valkey" : RdbFormat.typeName(type)) + " (type " + type
-                    + "), which cannot be loaded");
+                    + (valkey ? "value of a newer Valkey" : RdbFormat.typeName(type)) + " (type " + written
+                    + "), which cannot be loaded" + (foreign ? ": delete or convert it at the source" : ""));
         }
         if (foreign) {
             in.mending(what -> listener.mended("key '" + shown(key) + "': " + what));

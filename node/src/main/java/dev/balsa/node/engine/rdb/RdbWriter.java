@@ -2,15 +2,14 @@ package dev.balsa.node.engine.rdb;
 
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.shared.LongCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
 import java.util.Map;
 
 /*
@@ -28,8 +27,8 @@ import java.util.Map;
  */
 
 /**
- * Writes a snapshot as an RDB file of version 10, which redis-server 7.0 and later load. Used by one thread: the
- * snapshot's reader.
+ * Writes a snapshot as an RDB file of the lowest version that has all its types: 10, which redis-server 7.0 loads,
+ * unless a value needs more. Used by one thread: the snapshot's reader.
  */
 public final class RdbWriter {
     /** The Redis version whose formats and replies we follow; tools show it. */
@@ -40,6 +39,7 @@ public final class RdbWriter {
     private final Snapshot snapshot;
     private final RdbSaveOptions options;
     private int database = -1;
+    private int version = RdbFormat.VERSION;
 
     private RdbWriter(Snapshot snapshot, RdbOutput out, RdbSaveOptions options) {
         this.snapshot = snapshot;
@@ -72,8 +72,7 @@ public final class RdbWriter {
     }
 
     private long write() throws IOException {
-        int version = snapshot.hasFieldDeadlines() ? RdbFormat.VERSION_FIELD_EXPIRY : RdbFormat.VERSION;
-        byte[] magic = String.format(Locale.ROOT, "REDIS%04d", version).getBytes(StandardCharsets.US_ASCII);
+        byte[] magic = RdbFormat.magic(RdbFormat.VERSION);
         out.writeBytes(magic, magic.length);
         writeField("redis-ver", REDIS_VERSION);
         writeField("redis-bits", 64);
@@ -92,6 +91,9 @@ public final class RdbWriter {
         }
         snapshot.forEach(this::visit);
         out.writeByte(RdbFormat.OPCODE_EOF);
+        if (version != RdbFormat.VERSION) {
+            out.replaceStart(magic, RdbFormat.magic(version));
+        }
         out.writeChecksum();
         return out.flush();
     }
@@ -141,8 +143,15 @@ public final class RdbWriter {
     }
 
     private void writeEntry(EntryView entry) throws IOException {
+        int code = ValueFormat.code(entry, options.dialect());
+        version = Math.max(version, RdbFormat.version(code));
+        boolean lossy = options.dialect() != RdbDialect.REDIS_8_8 && code != HashFormat.TYPE_VALKEY_TIMED
+                && code != ValueFormat.code(entry, RdbDialect.REDIS_8_8);
         String form = ValueFormat.form(entry);
-        if (form != null) {
+        if (lossy) {
+            options.lost().accept(entry.type() == ValueType.HASH ? RdbDialect.FIELD_TTLS
+                    : RdbDialect.STREAM_EXTENSIONS);
+        } else if (form != null) {
             writeField(RdbFormat.NEXT_FIELD, form);
         }
         long deadline = entry.deadlineMillis();
@@ -150,8 +159,8 @@ public final class RdbWriter {
             out.writeByte(RdbFormat.OPCODE_EXPIRE_MILLIS);
             out.writeLong(deadline);
         }
-        out.writeByte(ValueFormat.code(entry));
+        out.writeByte(code & 0xff);
         out.writeString(entry.segment(), entry.keyOffset(), entry.keyLength());
-        ValueFormat.write(entry, out);
+        ValueFormat.write(entry, code, out);
     }
 }

@@ -13,6 +13,7 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -22,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  *     groups, of each:  name, last id, [entries read: from 19 on]
  *         pending, of each:   id (16 bytes), delivered at (8 bytes), deliveries
  *         consumers, of each: name, seen at (8 bytes), [active at (8 bytes): from 21 on], pending ids (16 bytes each)
+ *         released ids (16 bytes each), in the order of their release          type 27
+ *     seconds, ids per producer, producers, of each: name, { idempotent id, entry's id } ...     from type 26 on
+ *     ids added, duplicates                                                                      from type 26 on
  *
- * Written is type 19, which redis-server 7.0 loads; when consumers were active stands in the form (ValueFormat):
- * "active" and a number for each consumer, in the order of the file.
+ * Type 27 is written only for a stream that needs it. Otherwise it is type 19, which redis-server 7.0 loads; when
+ * consumers were active stands in the form (ValueFormat): "active" and a number for each consumer, in file order.
  */
 
 /** How a stream stands in a file. Stateless. */
@@ -35,14 +39,27 @@ final class StreamFormat {
     private StreamFormat() {}
 
     static boolean isKnown(int code) {
-        return code == RdbFormat.TYPE_STREAM || code == RdbFormat.TYPE_STREAM_2 || code == RdbFormat.TYPE_STREAM_3;
+        return code == RdbFormat.TYPE_STREAM || code == RdbFormat.TYPE_STREAM_2 || code == RdbFormat.TYPE_STREAM_3
+                || code == RdbFormat.TYPE_STREAM_4 || code == RdbFormat.TYPE_STREAM_5;
     }
 
     // -- writing ------------------------------------------------------------------------------------------------
 
     /** The first type that has all there is to the stream. */
     static int wholeCode(Stream stream) {
-        return form(stream) == null ? CODE : RdbFormat.TYPE_STREAM_3;
+        return hasExtensions(stream) ? RdbFormat.TYPE_STREAM_5 : form(stream) == null ? CODE : RdbFormat.TYPE_STREAM_3;
+    }
+
+    static int code(Stream stream, RdbDialect dialect) {
+        return dialect.hasStreamExtensions() && hasExtensions(stream) ? RdbFormat.TYPE_STREAM_5 : CODE;
+    }
+
+    private static boolean hasExtensions(Stream stream) {
+        boolean found = stream.producers() != null;
+        for (int i = 0; i < stream.groups() && !found; i++) {
+            found = stream.group(i).releasedCount() > 0;
+        }
+        return found;
     }
 
     static void write(Stream stream, int code, RdbOutput out) throws IOException {
@@ -78,6 +95,9 @@ final class StreamFormat {
         for (int i = 0; i < stream.groups(); i++) {
             write(stream.group(i), code, out);
         }
+        if (code == RdbFormat.TYPE_STREAM_5) {
+            ProducerFormat.write(stream.producers(), out);
+        }
     }
 
     private static void write(StreamGroup group, int code, RdbOutput out) throws IOException {
@@ -91,18 +111,36 @@ final class StreamFormat {
             out.writeLong(group.deliveredAt(place));
             out.writeLength(group.deliveries(place));
         }
-        out.writeLength(group.consumers());
+        List<StreamId> released = group.released();
+        boolean substitutes = code != RdbFormat.TYPE_STREAM_5 && !released.isEmpty();
+        out.writeLength(group.consumers() + (substitutes ? 1L : 0));
         for (int i = 0; i < group.consumers(); i++) {
             StreamConsumer consumer = group.consumer(i);
             out.writeString(consumer.name(), consumer.name().length);
             out.writeLong(consumer.seenMillis());
-            if (code == RdbFormat.TYPE_STREAM_3) {
+            if (code >= RdbFormat.TYPE_STREAM_3) {
                 out.writeLong(consumer.activeMillis());
             }
             IdMap ids = consumer.pending();
             out.writeLength(ids.size());
             for (long place = ids.first(); place != IdMap.NONE; place = ids.next(place)) {
                 writeRaw(ids, place, out);
+            }
+        }
+        if (substitutes) {
+            // An older type has no released entries: they belong to a consumer with the shortest unused name.
+            byte[] name = {};
+            while (group.findConsumer(name, 0, name.length) >= 0) {
+                name = new byte[name.length + 1];
+            }
+            out.writeString(name, name.length);
+            out.writeLong(0);
+        }
+        if (substitutes || code == RdbFormat.TYPE_STREAM_5) {
+            out.writeLength(released.size());
+            for (StreamId id : released) {
+                out.writeLong(Long.reverseBytes(id.ms()));
+                out.writeLong(Long.reverseBytes(id.seq()));
             }
         }
     }
@@ -150,6 +188,9 @@ final class StreamFormat {
             long groups = in.readLength();
             for (long i = 0; i != groups; i++) {
                 readGroup(code, in, stream);
+            }
+            if (code >= RdbFormat.TYPE_STREAM_4) {
+                ProducerFormat.read(in, stream);
             }
             if (form != null && !form.isEmpty()) {
                 readForm(form, in, stream);
@@ -235,6 +276,13 @@ final class StreamFormat {
         for (long i = 0; i != consumers; i++) {
             owned += readConsumer(code, in, group);
         }
+        for (long left = code == RdbFormat.TYPE_STREAM_5 ? in.readLength() : 0; left != 0; left--) {
+            StreamId id = readRaw(in);
+            if (!group.restoreReleased(id)) {
+                throw in.problem("a stream's group has released " + id + ", which is not pending or has a consumer");
+            }
+            owned++;
+        }
         if (owned != pending) {
             in.mend("a stream's group has " + (pending - owned) + " ids pending that no consumer has");
             group.removeUnowned();
@@ -249,7 +297,7 @@ final class StreamFormat {
             throw in.problem("a stream's group has two consumers of the same name");
         }
         long seen = in.readLong();
-        long active = code == RdbFormat.TYPE_STREAM_3 ? in.readLong() : seen;
+        long active = code >= RdbFormat.TYPE_STREAM_3 ? in.readLong() : seen;
         StreamConsumer consumer = group.addConsumer(missing, name, seen, active);
         long pending = in.readLength();
         long owned = 0;

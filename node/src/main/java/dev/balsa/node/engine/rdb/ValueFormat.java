@@ -11,14 +11,14 @@ final class ValueFormat {
     private ValueFormat() {}
 
     /** The code of the form in which the value will be written. */
-    static int code(EntryView entry) {
+    static int code(EntryView entry, RdbDialect dialect) {
         return switch (entry.type()) {
             case STRING -> RdbFormat.TYPE_STRING;
             case LIST -> ListFormat.code();
             case SET -> SetFormat.code(entry);
-            case HASH -> HashFormat.code(entry);
+            case HASH -> HashFormat.code(entry, dialect);
             case ZSET -> SortedSetFormat.code(entry);
-            case STREAM -> StreamFormat.CODE;
+            case STREAM -> StreamFormat.code((Stream) entry.large(), dialect);
         };
     }
 
@@ -38,7 +38,7 @@ final class ValueFormat {
     }
 
     /** Writes a value, without its code. */
-    static void write(EntryView entry, RdbOutput out) throws IOException {
+    static void write(EntryView entry, int code, RdbOutput out) throws IOException {
         switch (entry.type()) {
             case STRING -> {
                 if (entry.isInteger()) {
@@ -49,9 +49,9 @@ final class ValueFormat {
             }
             case LIST -> ListFormat.write(entry, out);
             case SET -> SetFormat.write(entry, out);
-            case HASH -> HashFormat.write(entry, out);
+            case HASH -> HashFormat.write(entry, code, out);
             case ZSET -> SortedSetFormat.write(entry, out);
-            case STREAM -> StreamFormat.write((Stream) entry.large(), StreamFormat.CODE, out);
+            case STREAM -> StreamFormat.write((Stream) entry.large(), code, out);
         }
     }
 

@@ -36,6 +36,7 @@ public final class Scripts {
     private ScriptLimits limits = ScriptLimits.DEFAULT;
     private long bytes;
     private boolean seenAs72;
+    private boolean level3;
 
     /** A script. Immutable if its text is left alone. */
     public static final class Script {
@@ -90,6 +91,15 @@ public final class Scripts {
 
     public void seeAs72() {
         seenAs72 = true;
+    }
+
+    /** Whether an entry has raised the group to cluster level 3. */
+    public boolean isLevel3() {
+        return level3;
+    }
+
+    public void raiseToLevel3() {
+        level3 = true;
     }
 
     /** The script of that SHA-1, in lower case. */
@@ -223,12 +233,18 @@ public final class Scripts {
         private final SortedMap<String, byte[]> libraries;
         private final ScriptLimits limits;
         private final boolean seenAs72;
+        private final boolean level3;
 
         View(Scripts of) {
             scripts = List.of(new ArrayList<>(of.loaded.values()), new ArrayList<>(of.evaluated.values()));
             libraries = of.libraries;
             limits = of.limits;
             seenAs72 = of.seenAs72;
+            level3 = of.level3;
+        }
+
+        public boolean isLevel3() {
+            return level3;
         }
 
         /** As {@link Scripts#seenAs72}. */

@@ -1,8 +1,12 @@
 package dev.balsa.node.engine.value;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /*
  * A stream is its nodes (StreamNodes), its consumer groups sorted by name, and a few counters that outlive entries:
@@ -26,6 +30,7 @@ public final class Stream extends LargeValue {
     private StreamId first = StreamId.ZERO;
     private StreamId maxDeleted = StreamId.ZERO;
     private long entriesAdded;
+    private @Nullable IdempotentProducers producers;
     private boolean freed;
 
     /** A stream without entries. */
@@ -64,8 +69,10 @@ public final class Stream extends LargeValue {
             own[i] = groups[i].copy();
             bytes += own[i].objectBytes();
         }
-        space.heapChanged(bytes);
-        return twin(new Stream(space, nodes.copy(), own, space.epoch()));
+        space.heapChanged(bytes + producerBytes());
+        Stream copy = twin(new Stream(space, nodes.copy(), own, space.epoch()));
+        copy.producers = producers == null ? null : producers.copy();
+        return copy;
     }
 
     private Stream twin(Stream twin) {
@@ -74,6 +81,7 @@ public final class Stream extends LargeValue {
         twin.first = first;
         twin.maxDeleted = maxDeleted;
         twin.entriesAdded = entriesAdded;
+        twin.producers = producers;
         return twin;
     }
 
@@ -81,7 +89,8 @@ public final class Stream extends LargeValue {
     public int free(int limit) {
         int done = nodes.free(limit);
         if (done < limit) {
-            space.heapChanged(-OBJECT_BYTES);
+            space.heapChanged(-OBJECT_BYTES - producerBytes());
+            producers = null;
             for (StreamGroup group : groups) {
                 space.heapChanged(-group.objectBytes());
                 group.release();
@@ -100,7 +109,7 @@ public final class Stream extends LargeValue {
 
     @Override
     public long memoryBytes() {
-        long bytes = OBJECT_BYTES + nodes.memoryBytes();
+        long bytes = OBJECT_BYTES + nodes.memoryBytes() + producerBytes();
         for (StreamGroup group : groups) {
             bytes += group.objectBytes() + group.mapBytes();
         }
@@ -123,6 +132,9 @@ public final class Stream extends LargeValue {
         for (StreamGroup group : groups) {
             content(content, group);
         }
+        if (producers != null) {
+            producers.content(content);
+        }
     }
 
     private static void content(Content content, StreamGroup group) {
@@ -136,6 +148,7 @@ public final class Stream extends LargeValue {
             content.number(group.deliveredAt(place));
             content.number(group.deliveries(place));
         }
+        group.released().forEach(id -> number(content, id));
         for (int i = 0; i < group.consumers(); i++) {
             StreamConsumer consumer = group.consumer(i);
             content.bytes(MemorySegment.ofArray(consumer.name()), 0, consumer.name().length);
@@ -187,6 +200,34 @@ public final class Stream extends LargeValue {
     public StreamId lastThere() {
         StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, true);
         return cursor.next() ? cursor.id() : StreamId.ZERO;
+    }
+
+    // -- idempotent producers -----------------------------------------------------------------------------------
+
+    /** Returns null if the stream has never used XADD IDMP or XCFGSET. */
+    public @Nullable IdempotentProducers producers() {
+        return producers;
+    }
+
+    public IdempotentProducers producersForWrite() {
+        IdempotentProducers own = producers == null ? new IdempotentProducers(space)
+                : space.mustCopy(producers.epoch) ? producers.copy() : producers;
+        producers = own;
+        return own;
+    }
+
+    /** A stream that returns to the defaults without any producer equals one that was never configured. */
+    public void configureProducers(int seconds, int ids) {
+        IdempotentProducers own = producersForWrite();
+        own.configure(seconds, ids);
+        if (seconds == IdempotentProducers.DEFAULT_SECONDS && ids == IdempotentProducers.DEFAULT_IDS
+                && own.added() == 0 && own.duplicates() == 0) {
+            producers = null;
+        }
+    }
+
+    private long producerBytes() {
+        return producers == null ? 0 : producers.bytes();
     }
 
     // -- nodes --------------------------------------------------------------------------------------------------
@@ -366,6 +407,25 @@ public final class Stream extends LargeValue {
             findFirst();
         }
         return removed;
+    }
+
+    /** Returns the entries that a trim would remove if it passed over those that {@code keeps} accepts. */
+    public List<StreamId> trimmable(Trim trim, Predicate<StreamId> keeps) {
+        List<StreamId> ids = new ArrayList<>();
+        StreamCursor cursor = range(StreamId.ZERO, StreamId.MAX, false);
+        long node = IdMap.NONE;
+        while (cursor.next() && (trim.byLength() ? length - ids.size() > trim.maxLength()
+                : cursor.id().compareTo(trim.minId()) < 0)) {
+            if (cursor.node() != node && trim.limit() != 0
+                    && ids.size() + nodes.entries(cursor.node()) > trim.limit()) {
+                break;
+            }
+            node = cursor.node();
+            if (!keeps.test(cursor.id())) {
+                ids.add(cursor.id());
+            }
+        }
+        return ids;
     }
 
     /** Id of the last entry of a node, deleted or not. */

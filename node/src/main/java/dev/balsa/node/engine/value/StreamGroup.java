@@ -1,6 +1,11 @@
 package dev.balsa.node.engine.value;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -25,6 +30,9 @@ public final class StreamGroup {
     private static final int CONSUMER = 2;
     private static final int NOBODY = -1;
 
+    /** The consumer of an entry that XNACK has released. Its DELIVERED_AT holds the number of the release. */
+    private static final int RELEASED = -2;
+
     final int epoch;
     private final ValueSpace space;
     private final byte[] name;
@@ -34,6 +42,10 @@ public final class StreamGroup {
     private @Nullable StreamConsumer[] byNumber;
     private int[] order;
     private int size;
+
+    /** How many pending entries have no consumer, and how many were ever released. */
+    private long releasedCount;
+    private long releases;
 
     StreamGroup(ValueSpace space, byte[] name, StreamId last, long entriesRead) {
         this(space, name, last, entriesRead, new IdMap(space, 3), new StreamConsumer[1], new int[1], 0);
@@ -54,8 +66,14 @@ public final class StreamGroup {
     }
 
     StreamGroup fork() {
-        return new StreamGroup(
-                space, name, last, entriesRead, pending.fork(), byNumber.clone(), order.clone(), size);
+        return withReleases(new StreamGroup(
+                space, name, last, entriesRead, pending.fork(), byNumber.clone(), order.clone(), size));
+    }
+
+    private StreamGroup withReleases(StreamGroup twin) {
+        twin.releasedCount = releasedCount;
+        twin.releases = releases;
+        return twin;
     }
 
     StreamGroup copy() {
@@ -64,7 +82,8 @@ public final class StreamGroup {
             StreamConsumer consumer = consumer(i);
             consumers[consumer.number] = consumer.copy(space);
         }
-        return new StreamGroup(space, name, last, entriesRead, pending.copy(), consumers, order.clone(), size);
+        return withReleases(
+                new StreamGroup(space, name, last, entriesRead, pending.copy(), consumers, order.clone(), size));
     }
 
     /** Gives back the heap's bytes; the group is not used any more. */
@@ -198,7 +217,7 @@ public final class StreamGroup {
 
     /** When a pending entry was delivered last, in milliseconds since 1970. */
     public long deliveredAt(long place) {
-        return pending.get(place, DELIVERED_AT);
+        return isReleased(place) ? 0 : pending.get(place, DELIVERED_AT);
     }
 
     /** How often a pending entry was delivered. */
@@ -206,9 +225,62 @@ public final class StreamGroup {
         return pending.get(place, DELIVERIES);
     }
 
-    /** Who has a pending entry. */
-    public StreamConsumer owner(long place) {
-        return numbered((int) pending.get(place, CONSUMER));
+    /** Returns the name of the consumer that has a pending entry; it is empty if the entry is released. */
+    public byte[] ownerName(long place) {
+        return isReleased(place) ? new byte[0] : numbered((int) pending.get(place, CONSUMER)).name();
+    }
+
+    /** Whether a pending entry belongs to no consumer, so that any consumer may claim it at once. */
+    public boolean isReleased(long place) {
+        return pending.get(place, CONSUMER) == RELEASED;
+    }
+
+    public long releasedCount() {
+        return releasedCount;
+    }
+
+    /** Returns the released entries in the order of their release. */
+    public List<StreamId> released() {
+        return releasedCount == 0 ? List.of() : idleSince(Long.MIN_VALUE, releasedCount, _ -> true);
+    }
+
+    /**
+     * Returns at most {@code limit} pending entries that are released or were delivered no later than {@code millis}:
+     * the released ones first, then by delivery time and ID. It reads all pending entries.
+     */
+    public List<StreamId> idleSince(long millis, long limit, Predicate<StreamId> wanted) {
+        record Idle(long rank, StreamId id) {}
+        TreeSet<Idle> oldest = new TreeSet<>(Comparator.comparingLong(Idle::rank).thenComparing(Idle::id));
+        for (long place = pending.first(); place != IdMap.NONE; place = pending.next(place)) {
+            long rank = pending.get(place, DELIVERED_AT) + (isReleased(place) ? Long.MIN_VALUE : 0);
+            if ((isReleased(place) || rank <= millis) && (oldest.size() < limit || rank < oldest.last().rank())) {
+                StreamId id = new StreamId(pending.ms(place), pending.seq(place));
+                if (wanted.test(id) && oldest.add(new Idle(rank, id)) && oldest.size() > limit) {
+                    oldest.pollLast();
+                }
+            }
+        }
+        List<StreamId> ids = new ArrayList<>();
+        oldest.forEach(idle -> ids.add(idle.id()));
+        return ids;
+    }
+
+    /** Takes a pending entry from its consumer. */
+    public void release(long place, long deliveries) {
+        disown(place);
+        pending.set(place, CONSUMER, RELEASED);
+        delivered(place, ++releases, deliveries);
+        releasedCount++;
+    }
+
+    private void disown(long place) {
+        int number = (int) pending.get(place, CONSUMER);
+        if (number == RELEASED) {
+            releasedCount--;
+        } else if (number != NOBODY) {
+            IdMap ids = forWrite(number).pending();
+            ids.remove(ids.find(pending.ms(place), pending.seq(place)));
+        }
     }
 
     /** Notes a delivery of an entry that is pending. */
@@ -248,6 +320,16 @@ public final class StreamGroup {
         return true;
     }
 
+    /** Releases a restored id; false if it is not pending, or has a consumer. */
+    public boolean restoreReleased(StreamId id) {
+        long place = pending.find(id.ms(), id.seq());
+        if (place == IdMap.NONE || pending.get(place, CONSUMER) != NOBODY) {
+            return false;
+        }
+        release(place, deliveries(place));
+        return true;
+    }
+
     /** Removes restored ids that belong to nobody. */
     public void removeUnowned() {
         long place = pending.first();
@@ -269,8 +351,7 @@ public final class StreamGroup {
     public void give(long place, StreamConsumer consumer) {
         int before = (int) pending.get(place, CONSUMER);
         if (before != consumer.number) {
-            IdMap ids = forWrite(before).pending();
-            ids.remove(ids.find(pending.ms(place), pending.seq(place)));
+            disown(place);
             pending.set(place, CONSUMER, consumer.number);
             consumer.pending().insert(pending.ms(place), pending.seq(place));
         }
@@ -278,8 +359,7 @@ public final class StreamGroup {
 
     /** Removes a pending entry, and what its consumer knows of it. */
     public void remove(long place) {
-        IdMap ids = forWrite((int) pending.get(place, CONSUMER)).pending();
-        ids.remove(ids.find(pending.ms(place), pending.seq(place)));
+        disown(place);
         pending.remove(place);
     }
 

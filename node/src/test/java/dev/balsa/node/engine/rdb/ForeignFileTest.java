@@ -81,7 +81,7 @@ class ForeignFileTest {
     }
 
     @Test
-    void files_of_valkey_are_read_and_those_of_newer_servers_name_the_way_out() throws IOException {
+    void files_of_valkey_and_of_newer_servers_are_refused_by_type_alone() throws IOException {
         Path valkey = file("VALKEY080", out -> {
             out.writeByte(RdbFormat.TYPE_VALKEY_HASH);
             out.writeString("hash");
@@ -98,8 +98,13 @@ class ForeignFileTest {
             int ref = keyspace.database(0).find(key, 0, key.length);
             assertThat(keyspace.database(0).entry(ref).hasFieldDeadlines()).isTrue();
         }
-        assertThatThrownBy(() -> load(file("REDIS0099", out -> {}))).hasMessageContaining("version 99")
-                .hasMessageContaining("aof-use-rdb-preamble no");
+        try (Keyspace keyspace = load(file("REDIS0099", out -> string(out, "plain")))) {
+            assertThat(keyspace.database(0).size()).isEqualTo(1);
+        }
+        assertThatThrownBy(() -> load(file("REDIS0099", out -> {
+            out.writeByte(40);
+            out.writeString("novel");
+        }))).hasMessageContaining("'novel'").hasMessageContaining("type 40");
     }
 
     private static void string(RdbOutput out, String key) throws IOException {

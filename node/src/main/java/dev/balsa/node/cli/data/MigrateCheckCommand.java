@@ -1,0 +1,33 @@
+package dev.balsa.node.cli.data;
+
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.migrate.Preflight;
+import dev.balsa.node.migrate.Target;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code balsa migrate check}: would a migration work? */
+@Command(name = "check",
+        description = "Tests versions, rights, the type of every key and one value of each type. Changes nothing.")
+final class MigrateCheckCommand extends Subcommand implements Callable<Integer> {
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private MigrateOptions options;
+
+    @Option(names = "--by", defaultValue = "psync", paramLabel = "WAY", description = "psync (default) or scan.")
+    @SuppressWarnings("NullAway.Init")
+    private String way;
+
+    @Override
+    public Integer call() throws IOException {
+        quiet();
+        try (Target target = options.target()) {
+            new Preflight(options.source(), options.sourceAccess(), target, this::say)
+                    .run(MigrateCommand.isScan(way), true);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,81 @@
+package dev.balsa.node.command.call;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The effect of a command on the change stream, as the command states it. A command uses this where its text would mean
+ * something else later, or to a server that lacks one of its options. Owned by the engine thread.
+ */
+public final class Rewrite {
+    /** Discards everything: no consumer reads the change stream. */
+    public static final Rewrite DISCARD = new Rewrite(false);
+
+    private final boolean wanted;
+    private final List<List<byte[]>> commands = new ArrayList<>();
+    private int resultAt;
+    private boolean used;
+
+    public Rewrite() {
+        this(true);
+    }
+
+    private Rewrite(boolean wanted) {
+        this.wanted = wanted;
+    }
+
+    /** Suppresses the command's own text; the effect consists of what is added. */
+    public void replaceCommand() {
+        if (wanted) {
+            used = true;
+        }
+    }
+
+    /** Adds a command. A word is a byte array, a list of words, or an object whose text is meant. */
+    public void add(Object... words) {
+        if (wanted) {
+            used = true;
+            List<byte[]> command = new ArrayList<>();
+            flatten(List.of(words), command);
+            commands.add(command);
+        }
+    }
+
+    private static void flatten(List<?> words, List<byte[]> into) {
+        for (Object word : words) {
+            switch (word) {
+                case byte[] bytes -> into.add(bytes);
+                case List<?> several -> flatten(several, into);
+                default -> into.add(word.toString().getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+    }
+
+    /** The effect is the value that the command leaves under the key in this argument. */
+    public void result(int argument) {
+        if (wanted) {
+            used = true;
+            resultAt = argument;
+        }
+    }
+
+    public boolean isUsed() {
+        return used;
+    }
+
+    public List<List<byte[]>> commands() {
+        return commands;
+    }
+
+    /** Returns the argument given to {@link #result}, or 0. */
+    public int resultAt() {
+        return resultAt;
+    }
+
+    public void clear() {
+        commands.clear();
+        resultAt = 0;
+        used = false;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.balsa.node.command.stream;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.engine.Streams;
+import dev.balsa.node.engine.value.Stream;
+import dev.balsa.node.engine.value.StreamGroup;
+import dev.balsa.node.engine.value.StreamId;
+import java.util.List;
+
+/*
+ * With KEEPREF, DELREF, ACKED or IDMP the effect consists of commands that every version of Redis has:
+ *
+ *     XACK s g id...               DELREF: for each group that had some of the entries pending
+ *     XTRIM s MINID id ACKED       ACKED, if entries behind a kept one were removed; an older follower skips it and
+ *     XDEL s id...                 deletes them one by one
+ *     XTRIM s MAXLEN length        otherwise
+ */
+/** Trims a stream for XADD and XTRIM. Pure functions. */
+final class StreamTrim {
+    private StreamTrim() {}
+
+    /** Returns the number of entries that were removed. */
+    static long run(Call call, Stream stream, StreamArguments.Addition options) {
+        Stream.Trim trim = options.trim();
+        if (trim == null) {
+            return 0;
+        }
+        StreamCommands.References references = options.references();
+        if (references == StreamCommands.References.DELREF || references == StreamCommands.References.ACKED) {
+            return trimReferenced(call, stream, trim, references == StreamCommands.References.ACKED);
+        }
+        long removed = stream.trim(trim);
+        if (removed > 0 && (references != null || options.idempotentAt() > 0)) {
+            call.rewrite().add("XTRIM", call.args().copy(1), "MAXLEN", stream.size());
+        }
+        return removed;
+    }
+
+    private static long trimReferenced(Call call, Stream stream, Stream.Trim trim, boolean keepsAwaited) {
+        List<StreamId> ids = stream.trimmable(trim, id -> keepsAwaited && Streams.isAwaited(stream, id));
+        if (ids.isEmpty()) {
+            return 0;
+        }
+        byte[] key = call.args().copy(1);
+        for (int i = 0; i < stream.groups() && !keepsAwaited; i++) {
+            StreamGroup group = stream.groupForWrite(i);
+            List<StreamId> pending = ids.stream().filter(id -> group.acknowledge(id.ms(), id.seq())).toList();
+            if (!pending.isEmpty()) {
+                call.rewrite().add("XACK", key, group.name(), pending);
+            }
+        }
+        // A trim does not count as a deletion.
+        StreamId maxDeleted = stream.maxDeleted();
+        ids.forEach(stream::delete);
+        stream.counters(stream.last(), maxDeleted, stream.entriesAdded());
+        if (stream.size() == 0 || stream.first().compareTo(ids.getLast()) > 0) {
+            call.rewrite().add("XTRIM", key, "MAXLEN", stream.size());
+        } else {
+            if (!ids.getLast().isMax()) {
+                call.rewrite().add("XTRIM", key, "MINID", ids.getLast().next(), "ACKED");
+            }
+            call.rewrite().add("XDEL", key, ids);
+        }
+        return ids.size();
+    }
+}

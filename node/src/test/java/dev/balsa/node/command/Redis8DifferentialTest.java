@@ -1,0 +1,170 @@
+package dev.balsa.node.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.command.call.Command;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Reference;
+import dev.balsa.testkit.Seed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random requests from the command list of Redis 8.8, in RESP2 and RESP3. Replies are equal but for what
+ * docs/compatibility.md lists. After a permitted difference both servers delete the keys of the request.
+ */
+@Integration
+class Redis8DifferentialTest {
+    private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
+    private static final Set<String> ONLY_IN_8 = Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked",
+            "iids-added", "iids-duplicates", "nacked-count", "entries-read", "lag", "seen-time", "active-time", "idle",
+            "inactive", "radix-tree-keys", "radix-tree-nodes");
+
+    private final long seed = Seed.of(Redis8DifferentialTest.class);
+    private final Differences differences = new Differences();
+
+    @Test
+    void random_requests_get_the_replies_of_redis_8_8() throws IOException {
+        Map<String, String> unexplained = new TreeMap<>();
+        Set<String> unanswered = new TreeSet<>();
+        try (RedisConnection redis = new RedisConnection(Reference.REDIS_8_8);
+                RedisConnection older = new RedisConnection();
+                EngineServer ours = new EngineServer(System.currentTimeMillis())) {
+            PeerCommands commands = new PeerCommands(redis, seed, spec -> !spec.name().matches("move|scan|randomkey"));
+            commands.specs().forEach(spec -> unanswered.add(spec.name().split("[|]", 2)[0]));
+            for (int i = 0; i < REQUESTS; i++) {
+                if (i % 1_000 == 0) {
+                    for (Server server : List.of(redis, older, ours)) {
+                        server.protocol(2 + i / 1_000 % 2);
+                        server.call(i % 5_000 == 0 ? "FLUSHALL" : "DBSIZE");
+                    }
+                }
+                List<String> request = commands.next();
+                String name = request.getFirst().toLowerCase(Locale.ROOT);
+                long before = System.currentTimeMillis();
+                Reply their = PeerCommands.call(redis, request);
+                ours.now(name.equals("xadd") && their instanceof Reply.Bulk(String id) && id.matches("1\\d{12}-.*")
+                        ? Long.parseLong(id.substring(0, 13)) : before);
+                Reply our = ours.call(request);
+                if (!(our instanceof Reply.Failure)) {
+                    unanswered.remove(name);
+                }
+                if (!isPermitted(name, request, our, their, older)) {
+                    unexplained.putIfAbsent(name + " " + their.getClass() + our.getClass(),
+                            "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
+                }
+                // The bytes of a HyperLogLog differ, so no command on strings may find one.
+                if (!our.equals(their) && !isRead(request)
+                        || name.startsWith("pf") && !request.toString().contains("log")) {
+                    List<String> delete = new ArrayList<>(request);
+                    delete.set(0, "DEL");
+                    redis.call(delete);
+                    ours.call(delete);
+                }
+            }
+        }
+        assertThat(unexplained.values()).as("seed " + seed).isEmpty();
+        // Random words are no payload; PeerMatrixTest covers it.
+        assertThat(unanswered).isSubsetOf("restore");
+    }
+
+    private static boolean isRead(List<String> request) {
+        Command command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));
+        return command != null && command.spec().isReadOnly();
+    }
+
+    private boolean isPermitted(String name, List<String> request, Reply our, Reply their, RedisConnection older)
+            throws IOException {
+        if (our.equals(their)) {
+            return true;
+        }
+        if (our instanceof Reply.Failure && their instanceof Reply.Failure) {
+            // The errors of Redis 7.2, and those of Redis 7.4 for field TTLs, stay.
+            return name.matches("hp?expire(at)?|h[gs]etex")
+                    || !older.call("COMMAND", "INFO", name).shown().matches("1. .nil.*")
+                    || isExtension(name, request, their) || isEarlierCheck(name, our);
+        }
+        return switch (name) {
+            case "dump", "spop", "object" -> our.getClass() == their.getClass();
+            case "xinfo" -> common(our).equals(common(their));
+            case "xreadgroup", "xpending", "httl", "hpttl", "hexpiretime", "hpexpiretime" -> isClose(our, their);
+            case "geopos", "geosearch", "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro" ->
+                rounded(our).equals(rounded(their)) || request.contains("COUNT") && !items(our).isEmpty()
+                        && items(our).size() == items(their).size();
+            // A cursor means something to the server alone that has issued it.
+            case "hscan", "sscan", "zscan" -> !request.get(2).equals("0")
+                    || !items(our).isEmpty() && !items(their).isEmpty() && !(items(our).getFirst().shown()
+                            + items(their).getFirst().shown()).equals("\"0\"\"0\"");
+            // The order is undefined for equal weights, and for a range by name over different scores.
+            case "sort", "sort_ro" -> request.contains("BY") && items(our).size() == items(their).size();
+            case "zrangebylex", "zrevrangebylex", "zlexcount", "zremrangebylex", "zrange", "zrangestore" ->
+                (name.contains("lex") || request.contains("BYLEX")) && our.getClass() == their.getClass()
+                        && !request.contains("lex");
+            default -> false;
+        } || differences.allow(request, our, their) || isExtension(name, request, their) || isEarlierCheck(name, our)
+                || Differences.refusedHere(request, our);
+    }
+
+    /** Forms that Redis 8.8 refuses, and Redis 7.2 or Valkey accepts. */
+    private static boolean isExtension(String name, List<String> request, Reply their) {
+        return their instanceof Reply.Failure && (name.matches("delifeq|bitcount|bitpos|sort.*")
+                || name.equals("lrem") && request.contains("" + Long.MIN_VALUE)
+                || request.contains("BYPOLYGON") || name.equals("hsetex") && request.contains("XX"));
+    }
+
+    /** Balsa validates these arguments before it looks at the key or replies anything. */
+    private static boolean isEarlierCheck(String name, Reply our) {
+        return name.matches("xackdel|xdelex") && our instanceof Reply.Failure
+                || name.equals("set") && our.shown().contains("hexadecimal");
+    }
+
+    /** Coordinates have 17 decimals in Redis 7.2, and the fewest digits in Redis 8. */
+    private static String rounded(Reply reply) {
+        return Pattern.compile("-?[0-9]+[.][0-9]{5,}(e-[0-9]+)?").matcher(reply.shown())
+                .replaceAll(number -> String.format(Locale.ROOT, "%.9f", Double.parseDouble(number.group())));
+    }
+
+    /** The two clocks differ by milliseconds. */
+    private static boolean isClose(Reply our, Reply their) {
+        if (our instanceof Reply.Whole(long a) && their instanceof Reply.Whole(long b)) {
+            return a == b || a >= 0 && b >= 0 && Math.abs(a - b) < 1_000;
+        }
+        List<Reply> some = items(our);
+        List<Reply> others = items(their);
+        return our.equals(their) || !some.isEmpty() && some.size() == others.size()
+                && IntStream.range(0, some.size()).allMatch(i -> isClose(some.get(i), others.get(i)));
+    }
+
+    /** Returns XINFO without times, and without the fields that Redis 7.2 lacks or computes otherwise. */
+    private static String common(Reply reply) {
+        List<Reply> items = items(reply);
+        StringBuilder text = new StringBuilder(items.isEmpty() ? reply.shown().replaceAll("1\\d{12}$", "time") : "");
+        for (int i = 0; i < items.size(); i++) {
+            if (items.get(i) instanceof Reply.Bulk(String field) && ONLY_IN_8.contains(field)) {
+                i++;
+            } else {
+                text.append('(').append(common(items.get(i))).append(')');
+            }
+        }
+        return text.toString();
+    }
+
+    private static List<Reply> items(Reply reply) {
+        return reply instanceof Reply.Elements all ? all.items() : reply instanceof Reply.Pairs all ? all.items()
+                : List.of();
+    }
+
+    private static String flat(Reply reply) {
+        return reply.shown().replaceAll("\\s+", " ");
+    }
+}
