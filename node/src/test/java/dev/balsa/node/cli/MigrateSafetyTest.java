@@ -154,7 +154,7 @@ class MigrateSafetyTest {
                 Path dump = directory.resolve("balsa/dump.rdb");
                 assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1)).startsWith(parts[1]);
                 try (Keyspace loaded = new Keyspace(16, 1L << 30)) {
-                    SnapshotFiles.load(dump.getParent(), loaded);
+                    SnapshotFiles.load(directory.resolve("balsa"), loaded);
                     assertThat(":" + loaded.database(0).size()).isEqualTo(client.call("DBSIZE"));
                 }
             }
