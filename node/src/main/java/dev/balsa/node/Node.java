@@ -216,10 +216,10 @@ final class Node implements AutoCloseable {
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
         if (identity.level().isHeldBack()) {
-            // The first version does not know the journal, and would not open the logs after a crash.
-            LOG.warn("what is new in this version is not used: {}",
-                    NodeLevel.heldBack(identity.level().number()));
-        } else {
+            LOG.warn("what is new in this version is not used: {}", NodeLevel.heldBack(identity.level().number()));
+        }
+        // The first version does not know the journal, and would not open the logs after a crash.
+        if (identity.level().number() > NodeLevel.FIRST) {
             host.shareLog(config.dir());
         }
         host.memberIds(Replicas.ids(identity.map()));

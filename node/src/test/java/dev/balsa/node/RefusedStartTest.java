@@ -59,6 +59,8 @@ class RefusedStartTest {
                     .isZero();
         }
         node.stop();
+        // The previous release leaves level 2, which has the journal, too.
+        Files.writeString(root.resolve("crashed/level"), "2\n");
     }
 
     @ParameterizedTest
