@@ -100,7 +100,9 @@ public final class DumpPayload {
         for (int i = 1; i <= RdbFormat.CHECKSUM_BYTES; i++) {
             written = (written << 8) | (payload[end - i] & 0xff);
         }
-        return written == Crc64.update(0, payload, offset, end - RdbFormat.CHECKSUM_BYTES);
+        return written == 0 && version(payload, end) >= RdbFormat.VERSION_HASH_TEMPLATES
+                && version(payload, end) < RdbFormat.VERSION_VALKEY
+                || written == Crc64.update(0, payload, offset, end - RdbFormat.CHECKSUM_BYTES);
     }
 
     private static int version(byte[] payload, int end) {

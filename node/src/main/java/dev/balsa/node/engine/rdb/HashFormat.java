@@ -170,38 +170,23 @@ final class HashFormat {
     }
 
     static void read(int code, RdbInput in, Target target) throws IOException {
+        store(in, target, hash -> readFields(code, in, target, hash));
+    }
+
+    /** Adds the fields of one hash. */
+    interface Fields {
+        void addTo(HashBuilder hash) throws IOException;
+    }
+
+    /** Builds a hash and stores it under the key of the target. A failure changes nothing. */
+    static void store(RdbInput in, Target target, Fields fields) throws IOException {
         HashBuilder hash = new HashBuilder(target.database());
         if (target.isPacked()) {
             hash.keepPacked();
         }
         boolean read = false;
         try {
-            switch (code) {
-                case TYPE_HASH -> readFields(in, target, hash);
-                case TYPE_ZIPMAP -> readZipmap(in, hash);
-                case TYPE_TIMED_EARLY -> readTimedFields(in, hash, 1);
-                case TYPE_TIMED -> readTimedFields(in, hash, in.readLong());
-                case TYPE_VALKEY_TIMED -> readValkeyFields(in, hash);
-                case TYPE_TIMED_LISTPACK_EARLY, TYPE_TIMED_LISTPACK -> {
-                    if (code == TYPE_TIMED_LISTPACK) {
-                        in.readLong(); // the first deadline: its fields tell it, too
-                    }
-                    in.readString();
-                    readListpack(in, in.copyOfString(), hash, true);
-                }
-                case TYPE_ZIPLIST -> {
-                    in.readString();
-                    byte[] pack = Ziplist.toListpack(in.string(), in.stringOffset(), in.stringLength());
-                    if (pack == null) {
-                        throw in.problem("a damaged ziplist");
-                    }
-                    readListpack(in, pack, hash, false);
-                }
-                default -> {
-                    in.readString();
-                    readListpack(in, in.copyOfString(), hash, false);
-                }
-            }
+            fields.addTo(hash);
             if (hash.hasTwins()) {
                 throw in.problem("a hash has a field twice");
             }
@@ -215,7 +200,36 @@ final class HashFormat {
         hash.store(key, 0, key.length, target.deadlineMillis());
     }
 
-    private static void readFields(RdbInput in, Target target, HashBuilder hash) throws IOException {
+    private static void readFields(int code, RdbInput in, Target target, HashBuilder hash) throws IOException {
+        switch (code) {
+            case TYPE_HASH -> readPlainFields(in, target, hash);
+            case TYPE_ZIPMAP -> readZipmap(in, hash);
+            case TYPE_TIMED_EARLY -> readTimedFields(in, hash, 1);
+            case TYPE_TIMED -> readTimedFields(in, hash, in.readLong());
+            case TYPE_VALKEY_TIMED -> readValkeyFields(in, hash);
+            case TYPE_TIMED_LISTPACK_EARLY, TYPE_TIMED_LISTPACK -> {
+                if (code == TYPE_TIMED_LISTPACK) {
+                    in.readLong(); // the first deadline: its fields tell it, too
+                }
+                in.readString();
+                readListpack(in, in.copyOfString(), hash, true);
+            }
+            case TYPE_ZIPLIST -> {
+                in.readString();
+                byte[] pack = Ziplist.toListpack(in.string(), in.stringOffset(), in.stringLength());
+                if (pack == null) {
+                    throw in.problem("a damaged ziplist");
+                }
+                readListpack(in, pack, hash, false);
+            }
+            default -> {
+                in.readString();
+                readListpack(in, in.copyOfString(), hash, false);
+            }
+        }
+    }
+
+    private static void readPlainFields(RdbInput in, Target target, HashBuilder hash) throws IOException {
         int count = in.readCount(2);
         if (target.isForm(Target.HASHTABLE)) {
             hash.makeLarge();

@@ -19,14 +19,29 @@ final class ModuleData {
 
     private final List<String> named = new ArrayList<>();
     private long keys;
+    private long keysWithMetadata;
 
     /** Passes over a module's data; returns its name. */
     static String skip(RdbInput in) throws IOException {
         String name = name(in.readLength());
+        skipValues(in);
+        return name;
+    }
+
+    /** Skips the metadata of the next key: a count, and for each class its id and values. True for the first key. */
+    boolean skipKeyMetadata(RdbInput in) throws IOException {
+        for (long classes = in.readLength(); classes > 0; classes--) {
+            in.skip(Integer.BYTES);
+            skipValues(in);
+        }
+        return keysWithMetadata++ == 0;
+    }
+
+    private static void skipValues(RdbInput in) throws IOException {
         while (true) {
             long kind = in.readLength();
             if (kind == RdbFormat.MODULE_EOF) {
-                return name;
+                return;
             }
             if (kind == RdbFormat.MODULE_SIGNED || kind == RdbFormat.MODULE_UNSIGNED) {
                 in.readLength();

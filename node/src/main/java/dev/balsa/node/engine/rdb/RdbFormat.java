@@ -17,6 +17,8 @@ final class RdbFormat {
     /** The version that is written where streams have released entries or idempotent producers: that of Redis 8.8. */
     static final int VERSION_STREAM_EXTENSIONS = 14;
 
+    /** From this version on, Redis replicates payloads whose checksum is 0. */
+    static final int VERSION_HASH_TEMPLATES = 15;
     /** Valkey counts its versions from here on, and has types of its own from 22 on. */
     static final int VERSION_VALKEY = 80;
 
@@ -52,6 +54,8 @@ final class RdbFormat {
 
     /** No type has so high a number. */
     static final int OPCODE_MIN = 200;
+    static final int OPCODE_HASH_TEMPLATE = 242;
+    static final int OPCODE_KEY_METADATA = 243;
     static final int OPCODE_SLOT_INFO = 244;
     static final int OPCODE_FUNCTION2 = 245;
     static final int OPCODE_MODULE_AUX = 247;

@@ -43,6 +43,7 @@ final class RdbInput {
     private int stringLength;
     private final byte[] digits = new byte[Decimal.LENGTH_MAX];
     private @Nullable Consumer<String> mended;
+    private @Nullable HashTemplates hashTemplates;
 
     /** From a file, from its beginning. */
     RdbInput(FileChannel channel) throws IOException {
@@ -63,6 +64,14 @@ final class RdbInput {
         at = offset;
         summed = offset;
         end = offset + length;
+    }
+
+    /** Returns the templates that this input has defined so far. */
+    HashTemplates hashTemplates() {
+        if (hashTemplates == null) {
+            hashTemplates = new HashTemplates(this);
+        }
+        return hashTemplates;
     }
 
     long offset() {

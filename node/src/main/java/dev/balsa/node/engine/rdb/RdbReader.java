@@ -195,9 +195,25 @@ public final class RdbReader {
                     listener.mended("what the module " + module + " has written beside the keys is left out");
                 }
             }
+            case RdbFormat.OPCODE_HASH_TEMPLATE, RdbFormat.OPCODE_KEY_METADATA -> readRedisSection(opcode);
             default -> readKey(opcode);
         }
         return true;
+    }
+
+    /** Valkey gives other meanings to these opcodes. */
+    private void readRedisSection(int opcode) throws IOException {
+        if (valkey || !foreign) {
+            throw unknownOpcode(opcode);
+        } else if (opcode == RdbFormat.OPCODE_HASH_TEMPLATE) {
+            in.hashTemplates().readTemplate();
+        } else if (modules.skipKeyMetadata(in)) {
+            listener.mended("the metadata that modules have attached to keys is left out");
+        }
+    }
+
+    private RdbException unknownOpcode(int opcode) {
+        return in.problem("unknown kind of entry: " + opcode + (foreign ? ". Use 'balsa migrate --by scan'" : ""));
     }
 
     private void select(long index) throws IOException {
@@ -230,8 +246,7 @@ public final class RdbReader {
 
     private void readKey(int type) throws IOException {
         if (type >= RdbFormat.OPCODE_MIN) {
-            throw in.problem("unknown kind of entry: " + type + (foreign ? ". Metadata of modules, hash templates and"
-                    + " slot imports are not supported: use 'balsa migrate --by scan'" : ""));
+            throw unknownOpcode(type);
         }
         in.readString();
         byte[] key = in.copyOfString();

@@ -61,6 +61,7 @@ final class ValueFormat {
                 || ListFormat.isKnown(code)
                 || SetFormat.isKnown(code)
                 || HashFormat.isKnown(code)
+                || HashTemplates.isKnown(code)
                 || SortedSetFormat.isKnown(code)
                 || StreamFormat.isKnown(code);
     }
@@ -82,6 +83,8 @@ final class ValueFormat {
             SetFormat.read(code, in, new Target(database, key, deadlineMillis, form));
         } else if (HashFormat.isKnown(code)) {
             HashFormat.read(code, in, new Target(database, key, deadlineMillis, form));
+        } else if (HashTemplates.isKnown(code)) {
+            in.hashTemplates().readHash(code, new Target(database, key, deadlineMillis, form));
         } else if (SortedSetFormat.isKnown(code)) {
             SortedSetFormat.read(code, in, database, key, deadlineMillis, form);
         } else if (StreamFormat.isKnown(code)) {

@@ -3,15 +3,19 @@ package dev.balsa.node.engine.rdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.Listpack;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +109,93 @@ class ForeignFileTest {
             out.writeByte(40);
             out.writeString("novel");
         }))).hasMessageContaining("'novel'").hasMessageContaining("type 40");
+    }
+
+    @Test
+    void hashes_that_share_a_template_become_ordinary_hashes() throws IOException {
+        Body hashes = out -> {
+            out.writeByte(RdbFormat.OPCODE_HASH_TEMPLATE);
+            out.writeLength(7);
+            strings(out, "a", "b");
+            out.writeByte(29);
+            out.writeString("29");
+            out.writeLength(0);
+            listpack(out, "ab");
+            listpack(out, "0xy");
+            out.writeByte(30);
+            out.writeString("30");
+            listpack(out, "7xy");
+            out.writeByte(31);
+            out.writeString("31");
+            out.writeLength(1);
+            strings(out, "a", "b");
+            out.writeString("x");
+            out.writeString("y");
+            out.writeByte(32);
+            out.writeString("32");
+            out.writeLength(7);
+            out.writeString("x");
+            out.writeString("y");
+            out.writeByte(4);
+            out.writeString("4");
+            out.writeLength(2);
+            for (String word : List.of("a", "x", "b", "y")) {
+                out.writeString(word);
+            }
+        };
+        try (Keyspace keyspace = load(file("REDIS0015", hashes))) {
+            assertThat(List.of("29", "30", "31", "32"))
+                    .allSatisfy(key -> assertThat(dump(keyspace, key)).isEqualTo(dump(keyspace, "4")));
+        }
+        Map.of("9xy", "a template that is not defined", "7x", "1 values for 2 fields").forEach((values, problem) ->
+                assertThatThrownBy(() -> load(file("REDIS0015", out -> {
+                    hashes.write(out);
+                    out.writeByte(30);
+                    out.writeString("damaged");
+                    listpack(out, values);
+                }))).hasMessageContaining(problem));
+    }
+
+    @Test
+    void metadata_of_keys_is_left_out_with_one_message() throws IOException {
+        Body keys = out -> {
+            for (String key : List.of("one", "two")) {
+                out.writeByte(RdbFormat.OPCODE_KEY_METADATA);
+                out.writeLength(1);
+                out.writeBytes(new byte[] {'n', 'a', 'm', 'e'}, 4);
+                out.writeLength(RdbFormat.MODULE_STRING);
+                out.writeString("data");
+                out.writeLength(RdbFormat.MODULE_EOF);
+                string(out, key);
+            }
+        };
+        try (Keyspace keyspace = load(file("REDIS0013", keys))) {
+            assertThat(keyspace.database(0).size()).isEqualTo(2);
+        }
+        assertThat(mended).singleElement().asString().contains("metadata");
+        assertThatThrownBy(() -> load(file("VALKEY080", keys))).hasMessageContaining("unknown kind of entry: 243");
+    }
+
+    private static byte[] dump(Keyspace keyspace, String key) {
+        Database database = keyspace.database(0);
+        return DumpPayload.dump(database, database.find(key.getBytes(StandardCharsets.US_ASCII), 0, key.length()));
+    }
+
+    private static void strings(RdbOutput out, String... strings) throws IOException {
+        out.writeLength(strings.length);
+        for (String string : strings) {
+            out.writeString(string);
+        }
+    }
+
+    /** Writes one entry for each character; a digit is an integer. */
+    private static void listpack(RdbOutput out, String entries) throws IOException {
+        ByteBuffer pack = ByteBuffer.allocate(64).order(ByteOrder.LITTLE_ENDIAN);
+        pack.putInt(0).putShort((short) entries.length());
+        entries.chars().forEach(c -> pack.put(Character.isDigit(c) ? new byte[] {(byte) (c - '0'), 1}
+                : new byte[] {(byte) 0x81, (byte) c, 2}));
+        pack.put((byte) 0xff).putInt(0, pack.position());
+        out.writeString(pack.array(), pack.position());
     }
 
     private static void string(RdbOutput out, String key) throws IOException {
