@@ -44,6 +44,7 @@ public final class Waiters {
     private long nextId = 1;
     private long term;
     private long bytes;
+    private long recheckMillis = Long.MAX_VALUE;
 
     /** What a command waits for. The order is that of the numbers in snapshots. */
     public enum Kind {
@@ -278,6 +279,37 @@ public final class Waiters {
     /** Any key may serve somebody who was passed over. */
     public void lookAgain() {
         touched.addAll(places.sequencedKeySet());
+    }
+
+    /**
+     * Notes that a waiter for a consumer group may be served at that time without any write: a pending entry becomes
+     * idle. The time is a hint for the leader, which then proposes {@link #recheckGroups}. It is no part of the
+     * replicated state, and a snapshot needs none, because waiters end with the term of their leader.
+     */
+    public void recheckAt(long millis) {
+        recheckMillis = Math.min(recheckMillis, millis);
+    }
+
+    /** Returns the time of the next recheck; Long.MAX_VALUE if none is needed. */
+    public long recheckMillis() {
+        return all.isEmpty() ? Long.MAX_VALUE : recheckMillis;
+    }
+
+    /** The leader has proposed a recheck, and repeats it at that time unless it is applied first. */
+    public void postponeRecheck(long millis) {
+        recheckMillis = millis;
+    }
+
+    /** The waiters for consumer groups run again, and those that still wait note their next recheck. */
+    public void recheckGroups() {
+        recheckMillis = Long.MAX_VALUE;
+        for (Key key : places.sequencedKeySet()) {
+            for (Topic topic : topics(key)) {
+                if (topic.kind == Kind.GROUP) {
+                    touched.add(key);
+                }
+            }
+        }
     }
 
     /** What the last command has touched serves nobody: it waits itself. */

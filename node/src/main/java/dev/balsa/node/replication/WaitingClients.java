@@ -23,6 +23,10 @@ final class WaitingClients {
     private static final CommandSpec UNBLOCK =
             Objects.requireNonNull(Commands.TABLE.find(Args.of("BALSA", "UNBLOCK"))).spec();
 
+    private static final CommandSpec RECHECK =
+            Objects.requireNonNull(Commands.TABLE.find(Args.of("BALSA", "RECHECK"))).spec();
+    private static final long RECHECK_RETRY_MILLIS = 1_000;
+
     /** What the group does for it. */
     interface Owner {
         boolean leads();
@@ -95,14 +99,16 @@ final class WaitingClients {
             var _ = runner.endRead(request, end);
         } else if (owner.leads()) {
             // Another leader's first entry ends it anyway.
-            owner.write(new Own(loop, request.database()), Args.of("BALSA", "UNBLOCK", id.toString(), end.name()));
+            owner.write(new Own(UNBLOCK, loop, request.database()),
+                    Args.of("BALSA", "UNBLOCK", id.toString(), end.name()));
         }
     }
 
     private void arm() {
         long millis = runner.endDueReads();
         if (owner.leads()) {
-            long next = runner.keyspace().waiters().nextDeadlineMillis();
+            Waiters waiters = runner.keyspace().waiters();
+            long next = Math.min(waiters.nextDeadlineMillis(), waiters.recheckMillis());
             millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - owner.clockMillis());
         }
         if (millis == Long.MAX_VALUE || closed) {
@@ -125,7 +131,12 @@ final class WaitingClients {
         if (closed || paused.getAsBoolean()) {
             return; // An entry that ends looks again.
         }
-        boolean due = owner.leads() && runner.keyspace().waiters().nextDeadlineMillis() <= owner.clockMillis();
+        Waiters waiters = runner.keyspace().waiters();
+        if (owner.leads() && waiters.recheckMillis() <= owner.clockMillis()) {
+            waiters.postponeRecheck(owner.clockMillis() + RECHECK_RETRY_MILLIS);
+            owner.write(new Own(RECHECK, loop, 0), Args.of("BALSA", "RECHECK"));
+        }
+        boolean due = owner.leads() && waiters.nextDeadlineMillis() <= owner.clockMillis();
         if (due) {
             // What is on its way looks again when it is applied.
             owner.tick();
@@ -142,12 +153,7 @@ final class WaitingClients {
     }
 
     /** A command of the group's own, whose reply nobody waits for. */
-    private record Own(EventLoop loop, int database) implements Request {
-        @Override
-        public CommandSpec spec() {
-            return UNBLOCK;
-        }
-
+    private record Own(CommandSpec spec, EventLoop loop, int database) implements Request {
         @Override
         public void reply(byte[] bytes, int offset, int length) {}
 

@@ -134,11 +134,11 @@ public final class Call {
      * Has the command wait for the keys in arguments {@code [from, to)}. False if it may not: then it replies what it
      * would after its time is over.
      *
-     * @param groupAt the argument that names the consumer group, 0 if there is none
+     * @param group names the queue within a consumer group; empty if there is none
      * @param timeoutMillis 0 = without end
      * @param again the command as it is to run again
      */
-    public boolean waits(Waiters.Kind kind, int from, int to, int groupAt, long timeoutMillis, Args again) {
+    public boolean waits(Waiters.Kind kind, int from, int to, byte[] group, long timeoutMillis, Args again) {
         if (!mayWait) {
             return false;
         }
@@ -152,14 +152,13 @@ public final class Call {
             text.bulk(again, i);
         }
         long deadline = timeoutMillis == 0 ? 0 : Math.max(1, nowMillis() + timeoutMillis);
-        byte[] group = groupAt == 0 ? new byte[0] : args.copy(groupAt);
         wish = new Waiters.Wish(kind, group, keys, deadline, text.copy());
         return true;
     }
 
     /** As the other, without a group and as it was sent. */
     public boolean waits(Waiters.Kind kind, int from, int to, long timeoutMillis) {
-        return waits(kind, from, to, 0, timeoutMillis, args);
+        return waits(kind, from, to, new byte[0], timeoutMillis, args);
     }
 
     public Args args() {

@@ -193,7 +193,7 @@ public final class ServerCommands {
                             .doc("7.2.0", "O(N), N = groups", "Tells about this node and its groups."),
                     elsewhere("track", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
                             .doc("7.2.0", "O(N), N = prefixes", "Has a process told which keys change."),
-                    WaitingCommands.UNBLOCK,
+                    WaitingCommands.UNBLOCK, WaitingCommands.RECHECK,
                     TransactionCommands.UNWATCH,
                     elsewhere("users", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
                             .doc("7.2.0", "O(N), N = users", "Replies with the users that this node knows."),

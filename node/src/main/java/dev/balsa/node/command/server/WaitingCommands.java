@@ -22,6 +22,10 @@ final class WaitingCommands {
             .of("server").internal()
             .doc("7.2.0", "O(log(N)), N = clients that wait", "Ends the waiting of a client.");
 
+    static final Row RECHECK = write("recheck", 2, WaitingCommands::recheck, NOSCRIPT, NO_MULTI)
+            .of("server").internal()
+            .doc("7.2.0", "O(N), N = keys with waiting clients", "Serves the clients that wait for idle entries.");
+
     static final Row AWAIT = read("await", -4, WaitingCommands::await, BLOCKING, NOSCRIPT, NO_MULTI)
             .of("server").internal().keys("RO", 3, -1, 1)
             .doc("7.2.0", "O(N), N = keys", "Waits until there is something under a key, and takes nothing.");
@@ -46,6 +50,14 @@ final class WaitingCommands {
         if (!call.waits(list ? Waiters.Kind.LIST : Waiters.Kind.ZSET, 3, args.count(), 0)) {
             call.reply().integer(0);
         }
+    }
+
+    // BALSA RECHECK
+    private static void recheck(Call call) {
+        if (call.isLevel3()) {
+            call.keyspace().waiters().recheckGroups();
+        }
+        call.reply().ok();
     }
 
     // BALSA UNBLOCK id TIMEOUT | ERROR | GONE

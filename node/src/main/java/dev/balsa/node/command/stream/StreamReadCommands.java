@@ -25,6 +25,7 @@ import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +135,29 @@ public final class StreamReadCommands {
 
         private boolean waits(StreamId[] after) {
             int to = streamsAt + streams;
+            if (minIdleMillis >= 0) {
+                return waitsToClaim(to);
+            }
             return grouped
-                    ? call.waits(Waiters.Kind.GROUP, streamsAt, to, groupAt, timeoutMillis, args)
-                    : call.waits(Waiters.Kind.STREAM, streamsAt, to, 0, timeoutMillis, resolved(after));
+                    ? call.waits(Waiters.Kind.GROUP, streamsAt, to, args.copy(groupAt), timeoutMillis, args)
+                    : call.waits(Waiters.Kind.STREAM, streamsAt, to, new byte[0], timeoutMillis, resolved(after));
+        }
+
+        /** Each idle time has its own queue, because an entry may serve a later waiter and not the first one. */
+        private boolean waitsToClaim(int to) {
+            byte[] queue = ByteBuffer.allocate(args.length(groupAt) + Long.BYTES).put(args.copy(groupAt))
+                    .putLong(minIdleMillis).array();
+            if (!call.waits(Waiters.Kind.GROUP, streamsAt, to, queue, timeoutMillis, args)) {
+                return false;
+            }
+            for (int key = streamsAt; key < to; key++) {
+                Stream stream = Streams.at(call.db(), call.find(key));
+                long delivered = stream.group(findGroup(stream)).firstDeliveryAfter(call.nowMillis() - minIdleMillis);
+                if (delivered < Long.MAX_VALUE - minIdleMillis) {
+                    call.keyspace().waiters().recheckAt(delivered + minIdleMillis);
+                }
+            }
+            return true;
         }
 
         /** The command with ids in the place of $ and +: what they mean is what was there when it came. */

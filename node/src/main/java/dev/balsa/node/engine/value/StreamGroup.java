@@ -265,6 +265,16 @@ public final class StreamGroup {
         return ids;
     }
 
+    /** Returns the earliest delivery time after {@code millis}, or Long.MAX_VALUE. It reads all pending entries. */
+    public long firstDeliveryAfter(long millis) {
+        long first = Long.MAX_VALUE;
+        for (long place = pending.first(); place != IdMap.NONE; place = pending.next(place)) {
+            long delivered = pending.get(place, DELIVERED_AT);
+            first = delivered > millis && !isReleased(place) ? Math.min(first, delivered) : first;
+        }
+        return first;
+    }
+
     /** Takes a pending entry from its consumer. */
     public void release(long place, long deliveries) {
         disown(place);
