@@ -24,11 +24,8 @@ import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -50,32 +47,6 @@ public record ContentDigest(long high, long low, long keys) {
     private static final int OWN_DEADLINE_BYTES = 8;
     private static final int HLL_HEADER_BYTES = 16;
     private static final byte[] HLL_MAGIC = {'H', 'Y', 'L', 'L'};
-
-    /**
-     * The digests of the keys of parts of all slots, each with all functions; reads the view to its end.
-     *
-     * @param exact false: of deadlines only counts whether there is one, and not at all what older servers do not tell
-     */
-    static List<ContentDigest> of(Snapshot snapshot, List<BitSet> parts, boolean exact) {
-        long[] functions = new long[2];
-        snapshot.scripts().libraries().forEach((_, code) -> add(functions, bytes(code)));
-        long[][] sums = new long[parts.size()][3];
-        snapshot.forEach((database, entry) -> {
-            byte[] key = key(entry);
-            int slot = Slots.slot(key, 0, key.length);
-            for (int i = 0; i < sums.length; i++) {
-                if (parts.get(i).get(slot)) {
-                    add(sums[i], hash(database, key, entry, exact, snapshot.logMillis()));
-                    sums[i][2]++;
-                }
-            }
-        });
-        List<ContentDigest> digests = new ArrayList<>();
-        for (long[] sum : sums) {
-            digests.add(new ContentDigest(sum[0] + functions[0], sum[1] + functions[1], sum[2]));
-        }
-        return digests;
-    }
 
     /** Returns the digest of each key as {@code "db 0 name"} and of each library; reads the view to its end. */
     static Map<String, ContentDigest> byKey(Snapshot snapshot) {
@@ -122,11 +93,6 @@ public record ContentDigest(long high, long low, long keys) {
     /** That of both together, which have no key in common. */
     public ContentDigest plus(ContentDigest other) {
         return new ContentDigest(high + other.high, low + other.low, keys + other.keys);
-    }
-
-    /** That of the rest. */
-    public ContentDigest minus(ContentDigest part) {
-        return new ContentDigest(high - part.high, low - part.low, keys - part.keys);
     }
 
     private static void add(long[] sum, long hash) {

@@ -8,9 +8,7 @@ import dev.balsa.node.engine.rdb.RdbWriter;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -153,15 +151,6 @@ public final class Staging implements AutoCloseable {
     /** The same for the same keys and values. Instead of {@link #forEach}. */
     public String digest() {
         return StateDigest.of(view).toString();
-    }
-
-    /**
-     * What clients can see of the keys of some slots each. Instead of {@link #forEach}.
-     *
-     * @param exact whether deadlines count; else only whether there is one
-     */
-    public List<ContentDigest> contents(List<BitSet> slots, boolean exact) {
-        return ContentDigest.of(view, slots, exact);
     }
 
     /** Visits what a replica of Redis would have of each key and library. Instead of {@link #forEach}. */

@@ -8,8 +8,8 @@ import dev.balsa.node.engine.Snapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ContentDigestTest {
     private static final long ARENA_BYTES = 1L << 30;
 
-    private static ContentDigest digest(List<String> commands) {
+    private static Map<String, ContentDigest> digest(List<String> commands) {
         try (Keyspace keyspace = new Keyspace(2, ARENA_BYTES)) {
             keyspace.time(1_000, 1_000);
             for (String command : commands) {
@@ -27,10 +27,8 @@ class ContentDigestTest {
                 Objects.requireNonNull(Commands.TABLE.find(words)).run(Commands.call(keyspace, words, reply));
                 assertThat((char) reply.array()[0]).as(command).isNotEqualTo('-');
             }
-            BitSet all = new BitSet();
-            all.set(0, 16_384);
             try (Snapshot view = keyspace.snapshot()) {
-                return ContentDigest.of(view, List.of(all), true).getFirst();
+                return ContentDigest.byKey(view);
             }
         }
     }
@@ -61,7 +59,7 @@ class ContentDigestTest {
         // Once large, it stays so.
         here.addAll(List.of("SADD numbers x", "SREM numbers x", "SET text 1", "APPEND text 2"));
         there.add("SET text 12");
-        assertThat(digest(here)).isEqualTo(digest(there)).isNotEqualTo(ContentDigest.NOTHING);
+        assertThat(digest(here)).isEqualTo(digest(there)).isNotEmpty();
         for (String change : List.of("HSET hash f1 x", "SREM set m1", "ZINCRBY zset 0.5 m1", "LSET list 0 x",
                 "LSET list 1 0", "XDEL stream 1-0", "SADD numbers x", "PEXPIREAT text 5000", "XGROUP CREATE stream g 0",
                 "SET text 13")) {
