@@ -70,7 +70,7 @@ class MigrateSafetyTest {
             }
             assertThat(migrate(0, "verify", url(primary))).contains("all equal");
 
-            // Writes at a replica reach nobody else.
+            // Writes at a replica are not replicated.
             for (String line : List.of("CONFIG SET replica-read-only no", "SET a 2", "PEXPIRE b 900000", "SADD c m")) {
                 second.call(line);
             }
@@ -103,6 +103,45 @@ class MigrateSafetyTest {
             source.call("CONFIG SET requirepass dummy");
             assertThat(migrate(2, "check", url(redis))).contains("the source", "BALSA_SOURCE_PASSWORD");
             assertThat(target.call("DBSIZE")).isEqualTo(":0");
+        }
+    }
+
+    @Test
+    void a_failing_copy_is_retried_with_backoff_and_a_signal_names_the_next_step() throws Exception {
+        Path removed = folder("removed");
+        Path log = directory.resolve("migrate.log");
+        try (RedisServer redis = RedisServer.start(folder("redis"), "--repl-diskless-sync", "no",
+                "--enable-protected-configs", "yes");
+                RawClient source = RawClient.connect(redis.port())) {
+            // The source can no longer write the file of a copy.
+            assertThat(source.call("CONFIG SET dir " + removed)).isEqualTo("+OK");
+            Files.delete(removed);
+            Process tool = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),
+                    "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Balsa.class.getName(),
+                    "migrate", url(redis), "--to", "127.0.0.1:" + node.port(), "--spool", directory.toString())
+                    .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+            try {
+                await().atMost(PATIENCE).untilAsserted(
+                        () -> assertThat(Files.readString(log)).containsSubsequence("retry in 2 s", "retry in 4 s"));
+            } finally {
+                tool.destroy();
+            }
+            assertThat(tool.waitFor()).isNotZero();
+            assertThat(Files.readString(log)).contains("stopped", "run the same command", "balsa migrate abort");
+        }
+    }
+
+    @Test
+    void a_scan_keeps_the_expiry_time_of_a_large_key() throws Exception {
+        try (RedisServer redis = RedisServer.start(folder("redis"));
+                RawClient source = RawClient.connect(redis.port());
+                RawClient target = RawClient.connect(node.port())) {
+            source.send("EVAL", "for i = 1, 200000 do redis.call('SADD', 'large', 'm' .. i) end", "0");
+            source.bytes();
+            source.call("EXPIRE large 1000");
+            migrate(0, url(redis), "--by", "scan");
+            assertThat(target.call("SCARD large")).isEqualTo(":200000");
+            assertThat(target.call("PEXPIRETIME large")).isEqualTo(source.call("PEXPIRETIME large"));
         }
     }
 

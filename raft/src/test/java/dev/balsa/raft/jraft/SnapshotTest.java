@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.Node;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftStartException;
@@ -15,6 +16,7 @@ import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,16 @@ final class SnapshotTest {
             cluster.leader();
             assertThat(member.machine.values()).containsExactly(1L, 2L, 3L);
             assertThat(member.machine.loads()).isEqualTo(1);
+        }
+    }
+
+    /** JRaft's default of five minutes would restart the transfer of a large group for ever. */
+    @Test
+    void the_duration_of_a_transfer_has_no_practical_limit() throws Exception {
+        try (var cluster = TestCluster.started(root, "limit", 1)) {
+            Node node = Objects.requireNonNull(cluster.leader().group().node());
+            assertThat(Duration.ofMillis(node.getOptions().getRpcInstallSnapshotTimeout()))
+                    .isGreaterThan(Duration.ofDays(1));
         }
     }
 
