@@ -14,22 +14,26 @@ import org.jspecify.annotations.Nullable;
 /** The filters of CLIENT LIST and CLIENT KILL, which must all match. NOT- before a filter negates it. */
 final class ClientFilter {
     private static final Set<String> TEXT_FIELDS = Set.of("addr", "laddr", "name", "lib-name", "lib-ver");
+    private static final String FILTER_NAME =
+            "(?i)(not-)?(id|skipme|type|user|maxage|idle|db|flags|ip|capa|" + String.join("|", TEXT_FIELDS) + ")";
 
     private final Client asking;
     private final Args args;
     private Predicate<Client> matches = _ -> true;
+    private final boolean kills;
     private boolean skipsSelf;
     private String error = "";
 
-    private ClientFilter(Client asking, Args args, boolean skipsSelf) {
+    private ClientFilter(Client asking, Args args, boolean kills) {
         this.asking = asking;
         this.args = args;
-        this.skipsSelf = skipsSelf;
+        this.kills = kills;
+        skipsSelf = kills;
     }
 
     /** Returns the clients that the arguments from 2 on select, or null after an error reply. */
-    static @Nullable List<Client> select(Client asking, Args args, boolean skipsSelf, RespWriter reply) {
-        ClientFilter filter = new ClientFilter(asking, args, skipsSelf);
+    static @Nullable List<Client> select(Client asking, Args args, boolean kills, RespWriter reply) {
+        ClientFilter filter = new ClientFilter(asking, args, kills);
         for (int i = 2; i < args.count() && filter.error.isEmpty(); ) {
             i = filter.read(i);
         }
@@ -56,8 +60,11 @@ final class ClientFilter {
 
     private Predicate<Client> ids(int from, int to) {
         Set<Long> ids = IntStream.range(from, to).mapToObj(args::number).collect(Collectors.toSet());
-        return ids.stream().allMatch(id -> id > 0) ? c -> ids.contains(c.id())
-                : refused("ERR client-id should be greater than 0");
+        if (kills && ids.stream().anyMatch(id -> id <= 0)) {
+            return refused("ERR client-id should be greater than 0");
+        }
+        boolean malformed = ids.contains(Long.MIN_VALUE) || to < args.count() && !args.text(to).matches(FILTER_NAME);
+        return malformed && !kills ? refused("ERR Invalid client ID") : c -> ids.contains(c.id());
     }
 
     private Predicate<Client> filter(String name, int at) {

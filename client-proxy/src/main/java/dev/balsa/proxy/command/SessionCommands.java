@@ -126,6 +126,8 @@ public final class SessionCommands {
         long index = args.number(1);
         if (index == Long.MIN_VALUE) {
             reply.error(NOT_AN_INTEGER);
+        } else if (index != (int) index) {
+            reply.error("ERR value is out of range, value must between -2147483648 and 2147483647");
         } else if (index < 0 || index >= client.front().settings().databases()) {
             reply.error("ERR DB index is out of range");
         } else {

@@ -99,11 +99,18 @@ final class InTransaction implements ReplySink {
             case "unwatch" -> take(ok());
             case "monitor" -> take(error(NO_MONITOR));
             // Nothing waits within a transaction: it tells what is known at once.
-            case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), "1"), this);
+            case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), shortest(command, 2)),
+                    this);
             case "waitaof" -> requests.within(
-                    entry, Args.of("WAITAOF", command.args.text(1), command.args.text(2), "1"), this);
+                    entry, Args.of("WAITAOF", command.args.text(1), command.args.text(2), shortest(command, 3)), this);
             default -> requests.within(entry, command.args, this);
         }
+    }
+
+    /** Returns the shortest timeout in place of a valid one. An invalid one stays, so that the command refuses it. */
+    private static String shortest(Command command, int timeout) {
+        long millis = command.args.number(timeout);
+        return millis < 0 || millis > Long.MAX_VALUE - System.currentTimeMillis() ? command.args.text(timeout) : "1";
     }
 
     private static byte[] ok() {

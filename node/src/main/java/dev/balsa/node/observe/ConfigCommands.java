@@ -57,7 +57,7 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
     // CONFIG SET name value [name value ...]
     private void set(AdminCall call) {
         if (call.args().count() % 2 != 0) {
-            call.reply().error("ERR wrong number of arguments for 'config|set' command");
+            call.syntaxError();
             return;
         }
         List<Settings.Change> changes = new ArrayList<>();

@@ -67,8 +67,7 @@ final class PeerCommands {
             CommandSpec spec = facts.get(name);
             if (doc.containsKey("subcommands")) {
                 read(doc.get("subcommands"), facts);
-            } else if (spec != null && GROUPS.contains(text(doc, "group"))
-                    && !name.matches("migrate|wait.*|pf(debug|selftest)|.*help")) {
+            } else if (spec != null) {
                 specs.add(new CommandSpec(name, spec.arity(), spec.flagBits(), spec.firstKey(), spec.lastKey(),
                         spec.keyStep(), spec.keySpecs(), spec.categories(), List.of(), new CommandSpec.Doc("",
                                 text(doc, "since"), text(doc, "group"), "", null, false, arguments(doc)), List.of()));
@@ -99,6 +98,16 @@ final class PeerCommands {
 
     private static String text(Map<String, Reply> fields, String name) {
         return fields.get(name) instanceof Reply.Bulk(String text) ? text : "";
+    }
+
+    /** Whether a command works on the values of one database. */
+    static boolean isOnData(CommandSpec spec) {
+        return GROUPS.contains(spec.doc().group()) && !spec.name().matches("migrate|wait.*|pf(debug|selftest)|.*help");
+    }
+
+    /** Returns a request that the syntax alone has produced. */
+    List<String> fromSyntax() {
+        return requests.next();
     }
 
     List<CommandSpec> specs() {

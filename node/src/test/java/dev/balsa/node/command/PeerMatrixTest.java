@@ -121,6 +121,11 @@ class PeerMatrixTest {
                     balsa.call("RESTORE", key + phase, "0", payload);
                 }
             }
+            // A string and a hash with a template, as Redis 8.10 replicates them: version 15, without a checksum.
+            for (String value : List.of("\0\1v", "\37\1\1\1f\1v")) {
+                String payload = value + "\17" + "\0".repeat(9);
+                assertThat(balsa.call("RESTORE", phase + value, "0", payload).shown()).isEqualTo("OK");
+            }
             // Each group has its own order.
             List<String> marks = List.of("{a}" + phase, "{b}" + phase, "{c}" + phase);
             for (String mark : marks) {
@@ -182,7 +187,7 @@ class PeerMatrixTest {
 
     /** Templates write HyperLogLogs, under keys where APPEND and SETRANGE do not damage them. */
     private static boolean isLoad(CommandSpec spec) {
-        return spec.isWrite() && !spec.name().startsWith("pf");
+        return PeerCommands.isOnData(spec) && spec.isWrite() && !spec.name().startsWith("pf");
     }
 
     private static void send(RespConnection server, Supplier<List<String>> requests) throws IOException {

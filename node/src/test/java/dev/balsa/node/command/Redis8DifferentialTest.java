@@ -3,11 +3,17 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.rdb.RdbDialect;
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,7 +47,7 @@ class Redis8DifferentialTest {
         try (RedisConnection redis = new RedisConnection(Reference.REDIS_8_8);
                 RedisConnection older = new RedisConnection();
                 EngineServer ours = new EngineServer(System.currentTimeMillis())) {
-            PeerCommands commands = new PeerCommands(redis, seed, spec -> !spec.name().matches("move|scan|randomkey"));
+            PeerCommands commands = new PeerCommands(redis, seed, Redis8DifferentialTest::covers);
             commands.specs().forEach(spec -> unanswered.add(spec.name().split("[|]", 2)[0]));
             for (int i = 0; i < REQUESTS; i++) {
                 if (i % 1_000 == 0) {
@@ -59,7 +66,8 @@ class Redis8DifferentialTest {
                 if (!(our instanceof Reply.Failure)) {
                     unanswered.remove(name);
                 }
-                if (!isPermitted(name, request, our, their, older)) {
+                if (!isPermitted(name, request, our, their)
+                        && !our.equals(olderReply(request, ours, older))) {
                     unexplained.putIfAbsent(name + " " + their.getClass() + our.getClass(),
                             "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
                 }
@@ -78,21 +86,39 @@ class Redis8DifferentialTest {
         assertThat(unanswered).isSubsetOf("restore");
     }
 
+    /** Returns the error that Redis 7.2 gives for a request on the same keys; null if it gives none. */
+    private static @Nullable Reply olderReply(List<String> request, EngineServer ours, RedisConnection older)
+            throws IOException {
+        older.call("FLUSHALL");
+        Database database = ours.keyspace().database(0);
+        for (String word : request) {
+            int ref = database.find(word.getBytes(StandardCharsets.ISO_8859_1), 0, word.length());
+            if (ref != Keyspace.MISSING) {
+                byte[] payload = DumpPayload.dump(database.entry(ref), RdbDialect.REDIS_7_0);
+                older.call("RESTORE", word, "0", new String(payload, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return PeerCommands.call(older, request) instanceof Reply.Failure error ? error : null;
+    }
+
+    /** {@link Redis8SessionDifferentialTest} covers the other commands. */
+    static boolean covers(CommandSpec spec) {
+        return PeerCommands.isOnData(spec) && !spec.name().matches("move|scan|randomkey");
+    }
+
     private static boolean isRead(List<String> request) {
         Command command = Commands.TABLE.find(Args.of(request.toArray(String[]::new)));
         return command != null && command.spec().isReadOnly();
     }
 
-    private boolean isPermitted(String name, List<String> request, Reply our, Reply their, RedisConnection older)
-            throws IOException {
+    private boolean isPermitted(String name, List<String> request, Reply our, Reply their) throws IOException {
         if (our.equals(their)) {
             return true;
         }
         if (our instanceof Reply.Failure && their instanceof Reply.Failure) {
             // The errors of Redis 7.2, and those of Redis 7.4 for field TTLs, stay.
             return name.matches("hp?expire(at)?|h[gs]etex")
-                    || !older.call("COMMAND", "INFO", name).shown().matches("1. .nil.*")
-                    || isExtension(name, request, their) || isEarlierCheck(name, our);
+                                        || isExtension(name, request, their) || isEarlierCheck(name, our);
         }
         return switch (name) {
             case "dump", "spop", "object" -> our.getClass() == their.getClass();

@@ -28,7 +28,8 @@ public final class GeoCommands {
     private static final String SEARCH_COST = "O(N+log(M)), N = members near the area, M = members of the set";
     private static final String AREA = "from=(FROMMEMBER member | FROMLONLAT longitude_latitude=(longitude:double "
             + "latitude:double)) by=(circle=(BYRADIUS radius:double unit=(M | KM | FT | MI)) | box=(BYBOX "
-            + "width:double height:double unit=(M | KM | FT | MI))) [order=(ASC | DESC)] "
+            + "width:double height:double unit=(M | KM | FT | MI)) | polygon=(BYPOLYGON num-vertices:integer "
+            + "vertex=(longitude:double latitude:double)...)^9.0.0) [order=(ASC | DESC)] "
             + "[count=(COUNT count:integer [ANY])]";
     private static final String CIRCLE = "key longitude:double latitude:double radius:double unit=(M | KM | FT | MI) "
             + "[WITHCOORD] [WITHDIST] [WITHHASH] [count=(COUNT count:integer [ANY^6.2.0])] [order=(ASC | DESC)]";
