@@ -71,7 +71,6 @@ public final class ReplicaSteward {
         }
     }
 
-    /** Who was dead when this node began to lead is no follower of it at all. */
     private void noteSilence(HostedGroup first) {
         List<String> alive = first.raft().status().followers().stream()
                 .filter(GroupStatus.Follower::alive).map(GroupStatus.Follower::peer).toList();

@@ -30,9 +30,11 @@ final class FollowerFigures implements Describer.Printer {
     static List<GroupStatus.Follower> of(Node node, long lastIndex, UnaryOperator<String> addressOf) {
         var figures = new FollowerFigures();
         List<PeerId> alive;
+        List<PeerId> unreached;
         try {
             node.describe(figures);
             alive = node.listAlivePeers();
+            unreached = new ArrayList<>(node.listPeers());
         } catch (RuntimeException e) {
             // It leads no longer.
             return List.of();
@@ -42,11 +44,18 @@ final class FollowerFigures implements Describer.Printer {
             Matcher matcher = PEER.matcher(String.valueOf(replicator.getData()));
             PeerId peer = matcher.find() ? PeerId.parsePeer(matcher.group(1)) : null;
             if (peer != null) {
+                unreached.remove(peer);
                 long match = Math.max(0, Replicator.getNextIndexUnsafe(replicator) - 1);
                 String address = addressOf.apply(peer.getEndpoint().toString());
                 followers.add(new GroupStatus.Follower(address, match, Math.max(0, lastIndex - match),
                         alive.contains(peer)));
             }
+        }
+        // JRaft has no replicator for a member that has been unreachable since the election.
+        unreached.remove(node.getNodeId().getPeerId());
+        for (PeerId peer : unreached) {
+            String address = addressOf.apply(peer.getEndpoint().toString());
+            followers.add(new GroupStatus.Follower(address, 0, lastIndex, false));
         }
         followers.sort((a, b) -> a.peer().compareTo(b.peer()));
         return followers;

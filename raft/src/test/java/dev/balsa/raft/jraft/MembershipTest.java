@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.jraft.TestCluster.Member;
@@ -52,6 +53,19 @@ final class MembershipTest {
             late.restart();
             cluster.write(1);
             late.awaitValue(1);
+        }
+    }
+
+    @Test
+    void a_member_that_died_before_the_election_is_reported_as_down() throws Exception {
+        try (var cluster = TestCluster.started(root, "down", 3)) {
+            cluster.write(1);
+            Member dead = cluster.leader();
+            dead.close();
+            cluster.write(2);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.leader().group().status().followers())
+                    .hasSize(2).filteredOn(follower -> !follower.alive()).extracting(GroupStatus.Follower::peer)
+                    .containsExactly(dead.address));
         }
     }
 
