@@ -47,16 +47,20 @@ final class HashTemplates {
     void readHash(int code, Target target) throws IOException {
         List<byte[]> fields;
         List<byte[]> values;
-        if (code == TYPE_ARRAY || code == TYPE_ARRAY_REFERENCE) {
-            fields = code == TYPE_ARRAY ? inlineFields() : template(Long.toString(in.readLength()));
-            values = strings(fields.size());
-        } else if (code == TYPE_LISTPACK) {
-            fields = inlineFields();
-            values = listpack();
-            values.removeFirst();
-        } else {
-            values = listpack();
-            fields = template(new String(values.removeFirst(), StandardCharsets.ISO_8859_1));
+        switch (code) {
+            case TYPE_LISTPACK -> {
+                fields = inlineFields();
+                values = listpack();
+                values.removeFirst();
+            }
+            case TYPE_LISTPACK_REFERENCE -> {
+                values = listpack();
+                fields = template(new String(values.removeFirst(), StandardCharsets.ISO_8859_1));
+            }
+            default -> {
+                fields = code == TYPE_ARRAY ? inlineFields() : template(Long.toString(in.readLength()));
+                values = strings(fields.size());
+            }
         }
         if (fields.size() != values.size()) {
             throw in.problem("a hash has " + values.size() + " values for " + fields.size() + " fields");
