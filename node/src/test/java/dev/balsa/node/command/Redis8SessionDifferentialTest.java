@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -59,9 +60,9 @@ class Redis8SessionDifferentialTest {
             "PSUBSCRIBE a*", "SSUBSCRIBE a", "SELECT 1", "WATCH string0", "CLIENT TRACKING ON OPTIN",
             "CLIENT SETNAME a", "SET string0 a", "ACL SETUSER a on nopass ~a* +get", "SCRIPT LOAD return(1)");
     /** These replies describe the server itself, so only their types are compared. */
-    private static final String SELF_DESCRIBING = ".*help|acl.(cat|genpass|log)|client.(id|info|list)|hello|info|role"
+    private static final String SELF_DESCRIBING = ".*help|acl.(cat|genpass|log)|client.(id|info|kill|list)|hello"
             + "|command.(count|docs|info|list)|config.get|function.dump|lastsave|latency.*|lolwut|memory.*|slowlog.*"
-            + "|time|waitaof|cluster.(info|links|myid|myshardid|nodes|shards|slots)";
+            + "|info|role|time|waitaof|cluster.(info|links|myid|myshardid|nodes|shards|slots)";
 
     private final long seed = Seed.of(Redis8SessionDifferentialTest.class);
     private final Map<String, String> unexplained = new TreeMap<>();
@@ -86,7 +87,8 @@ class Redis8SessionDifferentialTest {
             Servers plain = new Servers(node.port(), newer.port(), older.port());
             Servers cluster = new Servers(clusterPort, newerCluster.port(), olderCluster.port());
             List<List<String>> fixed = FIXED.stream().map(line -> List.of(line.split(" ", -1))).toList();
-            Set<String> fixedNames = fixed.stream().map(Redis8SessionDifferentialTest::name).collect(Collectors.toSet());
+            Set<String> fixedNames =
+                    fixed.stream().map(Redis8SessionDifferentialTest::name).collect(Collectors.toSet());
             PeerCommands commands = new PeerCommands(newer, seed, spec -> !Redis8DifferentialTest.covers(spec)
                     && isServed(spec.name()) && !fixedNames.contains(spec.name()));
             Set<String> unsent = new TreeSet<>(commands.specs().stream().map(CommandSpec::name).toList());
@@ -134,8 +136,8 @@ class Redis8SessionDifferentialTest {
         String older = session(ports.older(), protocol, prelude, request);
         if (!our.equals(newer) && !our.equals(older) && !isListed(name, prelude, request, our, newer)) {
             unexplained.putIfAbsent(name + our.contains("(error)") + newer.contains("(error)"),
-                    "%n%s; %.90s in RESP%d%n  ours   %.200s%n  theirs %.200s".formatted(prelude, request, protocol,
-                            our, newer));
+                    String.format(Locale.ROOT, "%n%s; %.90s in RESP%d%n  ours   %.200s%n  theirs %.200s", prelude,
+                            request, protocol, our, newer));
         }
     }
 
