@@ -136,6 +136,9 @@ public final class HashCommands {
         boolean free = !finds(hashes, call.args(), 2);
         if (free) {
             put(hashes, call.args(), 2);
+        } else if (hashes.deadline() != 0) {
+            // A later replay in Redis would find the field expired, and set it.
+            call.rewrite().replaceCommand();
         }
         call.reply().integer(free ? 1 : 0);
     }
@@ -261,7 +264,9 @@ public final class HashCommands {
             return;
         }
         long value = 0;
+        long expiry = 0;
         if (finds(hashes, call.args(), 2)) {
+            expiry = hashes.deadline();
             StringView old = hashes.value();
             if (!old.isInteger()) {
                 call.reply().error(HASH_NOT_AN_INTEGER);
@@ -277,6 +282,9 @@ public final class HashCommands {
         byte[] text = new byte[Decimal.LENGTH_MAX];
         int length = Decimal.write(sum, text);
         hashes.update(call.args().array(), call.args().offset(2), call.args().length(2), text, length);
+        if (expiry != 0) {
+            exportField(call, sum, expiry);
+        }
         call.reply().integer(sum);
     }
 
@@ -297,7 +305,9 @@ public final class HashCommands {
             return;
         }
         LongDouble value = LongDouble.ZERO;
+        long expiry = 0;
         if (finds(hashes, args, 2)) {
+            expiry = hashes.deadline();
             byte[] old = hashes.value().copy();
             value = LongDouble.parse(old, 0, old.length);
         }
@@ -308,8 +318,22 @@ public final class HashCommands {
         byte[] sum = call.sum(value, increment);
         if (sum != null) {
             hashes.update(args.array(), args.offset(2), args.length(2), sum, sum.length);
+            if (expiry != 0) {
+                exportField(call, sum, expiry);
+            }
             call.reply().bulk(sum);
         }
+    }
+
+    /**
+     * The change stream gets the result of an increment of a field with a TTL. Redis would count from 0 once that time
+     * has passed, even while it loads an appendonly file.
+     */
+    private static void exportField(Call call, Object value, long expiryMillis) {
+        byte[] key = call.args().copy(1);
+        byte[] field = call.args().copy(2);
+        call.rewrite().add("HSET", key, field, value);
+        call.rewrite().add("HPEXPIREAT", key, expiryMillis, "FIELDS", 1, field);
     }
 
     // HRANDFIELD key [count [WITHVALUES]]
