@@ -223,9 +223,9 @@ class ChangeStreamTest {
                 }
                 int before = stream.length();
                 int allowed = 300 + 10 * (request.toString().length() + engine.call(request).shown().length());
-                // Older followers lack these operations, so the effect is the result that they store.
+                // Older followers lack these operations, or order ties differently, so the effect is the result.
                 boolean storesResult = request.toString()
-                        .matches("(?is).(bitop, (diff|andor|one).*|z.*aggregate, count.*)");
+                        .matches("(?is).(bitop, (diff|andor|one).*|z.*aggregate, count.*|sort.* by,.*alpha.*store.*)");
                 if (stream.length() - before > allowed && !storesResult) {
                     tooLarge.putIfAbsent(request.getFirst(), request + ": " + (stream.length() - before) + " bytes");
                 }

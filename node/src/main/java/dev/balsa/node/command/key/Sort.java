@@ -114,6 +114,10 @@ final class Sort {
         int from = (int) Math.min(Math.max(offset, 0), size);
         int to = count < 0 ? size : (int) Math.min(size, from + Math.min(count, size));
         if (storeAt > 0) {
+            if (by != null && alpha && !unsorted) {
+                // Redis orders elements of equal weight differently.
+                call.rewrite().result(storeAt);
+            }
             store(order, from, Math.max(from, to));
         } else {
             reply(order, from, Math.max(from, to));
