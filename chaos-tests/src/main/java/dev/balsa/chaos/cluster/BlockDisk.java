@@ -87,13 +87,14 @@ public final class BlockDisk implements AutoCloseable {
         }
     }
 
-    /** Gives it back. */
+    /** Releases the space that {@link #fill} took. The sync keeps a later power failure from undoing the release. */
     public void free() throws IOException {
         try (var files = Files.newDirectoryStream(directory, "filler-*")) {
             for (Path filler : files) {
                 Files.delete(filler);
             }
         }
+        sync();
     }
 
     /** Every write and fdatasync stands still, so many times for so long. Returns at once; it mends itself. */
