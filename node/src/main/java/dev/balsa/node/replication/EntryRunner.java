@@ -226,6 +226,8 @@ public final class EntryRunner {
 
     /** Applies the entry taken up, for the requests that wait for its replies, on the leader that proposed it. */
     void apply(long index, Batch batch) {
+        // Reads that ran ahead of the entry have selected the newest semantics.
+        scripting.beginEntry(entry, keyspace.scripts());
         boolean tracked = tracked();
         note(events.wanted(), tracked);
         applyFor(batch);
