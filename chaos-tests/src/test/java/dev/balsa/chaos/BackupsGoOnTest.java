@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,13 +46,13 @@ class BackupsGoOnTest {
             Until.allServe(cluster);
             Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            await().atMost(PATIENCE).until(() -> count(place, "manifest") == 1 && count(place, "aof") > 3);
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") == 1 && count(place, "aof") > 3);
             Instant before = Instant.now();
             awaitMoment(place, before);
             NodeProcess keeper = Until.oneLeads(cluster);
             keeper.kill();
             Instant between = Instant.now();
-            await().atMost(PATIENCE).until(() -> count(place, "next") == 1);
+            await().atMost(TIMEOUT).until(() -> count(place, "next") == 1);
             Instant after = Instant.now();
             awaitMoment(place, after);
             transfers.stop();
@@ -75,8 +75,8 @@ class BackupsGoOnTest {
             Until.allServe(cluster);
             Transfers transfers = new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            await().atMost(PATIENCE).until(() -> count(place, "manifest") == 1);
-            List<Instant> moments = new ArrayList<>();
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") == 1);
+            List<Instant> cuts = new ArrayList<>();
             for (List<String> change : List.of(List.of("groups", "3", "--wait", "60"),
                     List.of("move", "0-99", "--to", "1"), List.of("groups", "2", "--wait", "60"))) {
                 Instant before = Instant.now();
@@ -85,10 +85,10 @@ class BackupsGoOnTest {
                 Instant after = Instant.now();
                 awaitMoment(place, after);
                 System.out.println(change + ": restorable after " + Duration.between(after, Instant.now()));
-                moments.addAll(List.of(before, after));
+                cuts.addAll(List.of(before, after));
             }
             transfers.stop();
-            for (Instant at : moments) {
+            for (Instant at : cuts) {
                 assertWhole(place, at, transfers);
             }
             assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
@@ -102,17 +102,17 @@ class BackupsGoOnTest {
             cluster.startAll();
             Until.allServe(cluster);
             Cli.cluster(cluster.node(1), "replicas", "3", "--wait", "60");
-            await().atMost(PATIENCE).until(() -> cluster.nodes().stream()
+            await().atMost(TIMEOUT).until(() -> cluster.nodes().stream()
                     .mapToInt(node -> TestCluster.applied(node).size()).sum() == 4 + 3 + 3);
             for (NodeProcess node : cluster.nodes()) {
                 assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups")).isEqualTo("+OK");
             }
-            await().atMost(PATIENCE).until(() -> count(directory.resolve("backups"), "manifest") == 1);
+            await().atMost(TIMEOUT).until(() -> count(directory.resolve("backups"), "manifest") == 1);
             cluster.nodes().stream().filter(node -> TestCluster.applied(node).size() == 3).findFirst().orElseThrow()
                     .kill();
             String asked = cluster.nodes().stream().filter(NodeProcess::isAlive).findFirst().orElseThrow().ports()
                     .clusterAddress();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(Cli.balsa("status", "--addr", asked))
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(Cli.balsa("status", "--addr", asked))
                     .contains("writes the backups, is down"));
         }
     }
@@ -127,7 +127,7 @@ class BackupsGoOnTest {
     }
 
     private void awaitMoment(Path place, Instant at) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
     }
 
     private String restore(Path place, Instant at) throws IOException {
@@ -141,7 +141,7 @@ class BackupsGoOnTest {
         assertThat(moment.find()).as(said).isTrue();
         assertThat(said).doesNotContain("incomplete");
         try (RedisServer redis = RedisServer.start(directory.resolve("loaded"))) {
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
                 try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
                     return !socket.call("DBSIZE").startsWith("-");
                 }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +53,7 @@ class BankTest extends ThreeNodes {
         }
         stop = true;
         for (Thread client : clients) {
-            client.join(PATIENCE.toMillis());
+            client.join(TIMEOUT.toMillis());
         }
         assertThat(wrong).as(cluster.logs()).isEmpty();
         try (RespSocket socket = cluster.node(2).ports().connect(10_000)) {
@@ -127,6 +127,6 @@ class BankTest extends ThreeNodes {
 
     private void awaitMore() {
         long from = transfers.get();
-        await().atMost(PATIENCE).until(() -> transfers.get() >= from + TRANSFERS_BETWEEN);
+        await().atMost(TIMEOUT).until(() -> transfers.get() >= from + TRANSFERS_BETWEEN);
     }
 }

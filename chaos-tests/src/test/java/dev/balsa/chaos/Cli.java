@@ -31,7 +31,7 @@ final class Cli {
         List<String> line = new ArrayList<>(List.of("cluster"));
         line.addAll(List.of(words));
         line.addAll(List.of("--addr", asked.ports().clusterAddress()));
-        await().atMost(Until.PATIENCE).untilAsserted(() -> {
+        await().atMost(Until.TIMEOUT).untilAsserted(() -> {
             said.getBuffer().setLength(0);
             PrintWriter out = new PrintWriter(said, true);
             int status = Balsa.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new));

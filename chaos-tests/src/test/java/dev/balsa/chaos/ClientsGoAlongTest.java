@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -62,7 +62,7 @@ class ClientsGoAlongTest {
                 cluster.retire(old);
                 Cli.cluster(first, "replace", old.ports().clusterAddress(), added.ports().clusterAddress(),
                         "--wait", "60");
-                await().atMost(PATIENCE).until(() -> !old.isAlive());
+                await().atMost(TIMEOUT).until(() -> !old.isAlive());
                 countOn(clients, cluster);
                 Cli.cluster(first, "groups", "2", "--wait", "60");
                 countOn(clients, cluster);
@@ -91,7 +91,7 @@ class ClientsGoAlongTest {
         try (RespSocket socket = node.ports().connectCluster(60_000)) {
             String task = socket.call("CLUSTER", "MIGRATION", "IMPORT", "4000", "12000");
             assertThat(task).matches("\\$[0-9a-f]{40}");
-            await().atMost(PATIENCE).until(() -> socket.call("CLUSTER", "MIGRATION", "STATUS").contains("completed"));
+            await().atMost(TIMEOUT).until(() -> socket.call("CLUSTER", "MIGRATION", "STATUS").contains("completed"));
             assertThat(socket.call("CLUSTER", "SLOTS"))
                     .contains(":4000 :12000 *$" + node.ports().host() + " :" + node.ports().cluster());
         }
@@ -99,7 +99,7 @@ class ClientsGoAlongTest {
 
     private static void countOn(CountingClients clients, TestCluster cluster) {
         Map<String, Integer> before = clients.rounds();
-        await().atMost(PATIENCE).until(() -> !clients.wrong().isEmpty()
+        await().atMost(TIMEOUT).until(() -> !clients.wrong().isEmpty()
                 || clients.rounds().entrySet().stream().allMatch(now -> now.getValue() > before.get(now.getKey()) + 1));
         assertThat(clients.wrong()).as(() -> clients.wrong() + "\n" + cluster.logs()).isEmpty();
     }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -94,7 +94,7 @@ class DamageTest extends ThreeNodes {
     private void refusesAndNames(Path file) throws IOException {
         Until.acknowledged(writes, 200);
         victim.start();
-        await().atMost(PATIENCE).until(() -> !victim.isAlive());
+        await().atMost(TIMEOUT).until(() -> !victim.isAlive());
         assertThat(victim.tail())
                 .contains(file.toString())
                 .containsPattern("at offset [0-9]+")

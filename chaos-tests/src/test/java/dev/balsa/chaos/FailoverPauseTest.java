@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -112,7 +112,7 @@ class FailoverPauseTest {
 
     private void awaitReplies(long count) {
         long from = replies.get();
-        await().atMost(PATIENCE).until(() -> replies.get() >= from + count || !wrong.isEmpty());
+        await().atMost(TIMEOUT).until(() -> replies.get() >= from + count || !wrong.isEmpty());
     }
 
     private void work(LocalProxy proxy, Work work, int client) {

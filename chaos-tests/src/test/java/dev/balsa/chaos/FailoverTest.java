@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +29,7 @@ class FailoverTest extends ThreeNodes {
                 NodeProcess leader = Until.oneLeads(cluster);
                 leader.kill();
                 long killed = System.nanoTime();
-                await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5))
+                await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5))
                         .until(() -> writes.lastAcknowledgedNanos() - killed > 50_000_000);
                 gaps.add((writes.lastAcknowledgedNanos() - killed) / 1_000_000);
                 Until.acknowledged(writes, 500);
@@ -64,11 +64,11 @@ class FailoverTest extends ThreeNodes {
             NodeProcess other = cluster.node(old.number() % 3 + 1);
             old.pause();
             long paused = System.nanoTime();
-            await().atMost(PATIENCE).until(() -> set(other, "after-pause", "new"));
+            await().atMost(TIMEOUT).until(() -> set(other, "after-pause", "new"));
             await().atMost(Duration.ofSeconds(15)).until(() -> System.nanoTime() - paused > 10_000_000_000L);
             old.resume();
             // An error while it looks for the leader would be no wrong answer.
-            await().atMost(PATIENCE).until(() -> old.ports().ask("GET", "after-pause"), answer -> {
+            await().atMost(TIMEOUT).until(() -> old.ports().ask("GET", "after-pause"), answer -> {
                 assertThat(answer).matches("\\$new|-.*");
                 return answer.equals("$new");
             });

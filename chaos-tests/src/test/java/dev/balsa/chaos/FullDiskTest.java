@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -81,17 +81,17 @@ class FullDiskTest {
             System.out.println((leading ? "leader" : "follower") + " full: 1000 more writes after "
                     + (System.nanoTime() - filled) / 1_000_000 + " ms, " + writes.errors() + " errors so far");
             // It may be the node that was full before.
-            await().atMost(PATIENCE).until(() -> count(full, "disk full") > told);
-            await().atMost(PATIENCE).untilAsserted(
+            await().atMost(TIMEOUT).until(() -> count(full, "disk full") > told);
+            await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(info(full)).contains("aof_last_write_status:err").contains("problem="));
-            NodeProcess next = await().atMost(PATIENCE)
+            NodeProcess next = await().atMost(TIMEOUT)
                     .until(() -> Until.oneLeads(cluster), node -> !node.equals(full));
             long heard = count(next, "has room again");
             disk(full).free();
             Until.acknowledged(writes, 200);
-            await().atMost(PATIENCE).until(() -> count(full, "admits writes again") > admitted);
-            await().atMost(PATIENCE).until(() -> info(full).contains("aof_last_write_status:ok"));
-            await().atMost(PATIENCE).until(() -> count(next, "has room again") > heard);
+            await().atMost(TIMEOUT).until(() -> count(full, "admits writes again") > admitted);
+            await().atMost(TIMEOUT).until(() -> info(full).contains("aof_last_write_status:ok"));
+            await().atMost(TIMEOUT).until(() -> count(next, "has room again") > heard);
         }
         assertThat(writes.errors()).as(cluster::logs).isZero();
         awaitSame();
@@ -112,22 +112,22 @@ class FullDiskTest {
         NodeProcess last = Until.oneLeads(cluster);
         last.pause();
         NodeProcess other = cluster.node(last.number() % 3 + 1);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
         last.resume();
         goesOnWithRoom();
     }
 
     private void refusesWhileFull(List<NodeProcess> full) throws IOException {
-        await().atMost(PATIENCE).until(() -> call(cluster.node(1), "SET", "probe", "1").equals("+OK"));
+        await().atMost(TIMEOUT).until(() -> call(cluster.node(1), "SET", "probe", "1").equals("+OK"));
         for (NodeProcess node : full) {
             disk(node).fill();
         }
         NodeProcess asked = cluster.nodes().stream().filter(node -> !full.contains(node)).findFirst().orElseThrow();
-        await().atMost(PATIENCE).until(() -> call(asked, "SET", "probe", "2").startsWith("-MISCONF"));
+        await().atMost(TIMEOUT).until(() -> call(asked, "SET", "probe", "2").startsWith("-MISCONF"));
         System.out.println("majority full: " + call(asked, "SET", "probe", "2"));
         for (NodeProcess node : cluster.nodes()) {
             // the leader may be handing over: then a node says for a moment that it knows none
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,7 +30,7 @@ class FullHeapTest {
             cluster.jvmOptions(List.of("-Xmx72m", "-Xmn12m"));
             cluster.startAll();
             Until.allServe(cluster);
-            try (RespSocket client = cluster.node(1).ports().connect((int) PATIENCE.toMillis())) {
+            try (RespSocket client = cluster.node(1).ports().connect((int) TIMEOUT.toMillis())) {
                 int next = 0;
                 String reply = "+OK";
                 for (; reply.equals("+OK") && next < KEYS_MAX; next += AT_ONCE) {
@@ -44,14 +44,14 @@ class FullHeapTest {
                 for (int i = 0; i < 2 * AT_ONCE; i++) {
                     assertThat(client.call("DEL", key(i))).isEqualTo(":1");
                 }
-                await().atMost(PATIENCE).until(() -> client.call("SET", "again", "1").equals("+OK"));
+                await().atMost(TIMEOUT).until(() -> client.call("SET", "again", "1").equals("+OK"));
 
                 assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")).isEqualTo("+OK");
                 int most = next;
                 for (; next < most + 50 * AT_ONCE; next += AT_ONCE) {
                     assertThat(set(client, next)).isEqualTo("+OK");
                 }
-                await().atMost(PATIENCE).until(() -> Integer.parseInt(client.call("DBSIZE").substring(1)),
+                await().atMost(TIMEOUT).until(() -> Integer.parseInt(client.call("DBSIZE").substring(1)),
                         keys -> keys > most - 10 * AT_ONCE && keys < most + AT_ONCE);
             }
         }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,14 +50,14 @@ class GroupsComeAndGoTest {
             writes.stop();
             assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
             for (NodeProcess node : cluster.nodes()) {
-                await().atMost(PATIENCE).until(() -> TestCluster.applied(node).size() == 2);
+                await().atMost(TIMEOUT).until(() -> TestCluster.applied(node).size() == 2);
             }
             Until.allAreSame(cluster);
         }
     }
 
-    /** @param patience 0: it is wished, and goes on by itself */
-    private static void groups(TestCluster cluster, int count, int patience) {
-        Cli.cluster(cluster.node(1), "groups", Integer.toString(count), "--wait", Integer.toString(patience));
+    /** @param timeout 0: it is wished, and goes on by itself */
+    private static void groups(TestCluster cluster, int count, int timeout) {
+        Cli.cluster(cluster.node(1), "groups", Integer.toString(count), "--wait", Integer.toString(timeout));
     }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -82,7 +82,7 @@ class KeptCopiesTest {
                 transfers.start();
                 Thread writer = Thread.ofPlatform().daemon().start(() -> write(cluster, new Random(seed)));
                 keeper = keeper(place, first);
-                await().atMost(PATIENCE).untilAsserted(
+                await().atMost(TIMEOUT).untilAsserted(
                         () -> assertThat(Cli.balsa("backup", "list", place)).contains("any second up to"));
                 Instant from = Instant.now();
                 for (int kill = 0; kill < KILLS; kill++) {
@@ -94,7 +94,7 @@ class KeptCopiesTest {
                 }
                 awaitSeconds(SECONDS / (KILLS + 1));
                 Instant to = Instant.now();
-                await().atMost(PATIENCE).untilAsserted(
+                await().atMost(TIMEOUT).untilAsserted(
                         () -> assertThat(restore(place, to.toString())).containsPattern(MOMENT));
                 stop = true;
                 transfers.stop();
@@ -145,7 +145,7 @@ class KeptCopiesTest {
 
     /** Before its first copy a keeper knows no moment, and it begins when the machine has time for it. */
     private static void awaitCopy(String place, Instant since) {
-        await().atMost(PATIENCE).until(() -> BACKUP.matcher(Cli.balsa("backup", "list", place)).results()
+        await().atMost(TIMEOUT).until(() -> BACKUP.matcher(Cli.balsa("backup", "list", place)).results()
                 .anyMatch(backup -> Instant.parse(backup.group(1)).isAfter(since)));
     }
 
@@ -171,7 +171,7 @@ class KeptCopiesTest {
     private void assertSame(NodeProcess.Ports node, RedisServer follower) {
         Path loaded = directory.resolve("loaded");
         String place = directory.resolve("last").toString();
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(Cli.balsa("backup", "now", place, "--addr", node.host() + ":" + node.plain()))
                     .contains("backup ");
             assertThat(restore(place, Instant.now())).containsPattern(MOMENT);
@@ -182,7 +182,7 @@ class KeptCopiesTest {
     }
 
     private static String digest(RedisServer redis) {
-        return await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        return await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             try (RespSocket socket = RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS)) {
                 return socket.call("DEBUG", "DIGEST") + " " + socket.call("DBSIZE");
             }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -56,7 +56,7 @@ class LeaderChangeTest {
                 leader.resume();
                 awaitReads(200);
                 // Whoever leads now dies, unless it is the one that the clients are connected to: that one hands over first.
-                int victim = await().atMost(PATIENCE).until(() -> {
+                int victim = await().atMost(TIMEOUT).until(() -> {
                     int leads = leader(cluster, here.number());
                     if (leads == here.number()) {
                         here.ports().ask("FAILOVER");
@@ -100,10 +100,10 @@ class LeaderChangeTest {
 
     private void awaitReads(long count) {
         long from = reads.get();
-        await().atMost(PATIENCE).until(() -> reads.get() >= from + count || !wrong.isEmpty());
+        await().atMost(TIMEOUT).until(() -> reads.get() >= from + count || !wrong.isEmpty());
     }
 
     private static int leader(TestCluster cluster, int asked) {
-        return await().atMost(PATIENCE).until(() -> cluster.leader(cluster.node(asked)), number -> number > 0);
+        return await().atMost(TIMEOUT).until(() -> cluster.leader(cluster.node(asked)), number -> number > 0);
     }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -123,7 +123,7 @@ class LongValuesTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(assertion);
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(assertion);
     }
 
     private static void set(RespSocket to, String key, int megabytes) throws IOException {
@@ -136,7 +136,7 @@ class LongValuesTest {
 
     /** Returns when its first parts have been applied. */
     private static CompletableFuture<String> written(TestCluster cluster, int node, String key) {
-        long before = await().atMost(PATIENCE)
+        long before = await().atMost(TIMEOUT)
                 .until(() -> TestCluster.applied(cluster.node(node)), applied -> !applied.isEmpty()).getFirst();
         CompletableFuture<String> reply = CompletableFuture.supplyAsync(() -> {
             try {
@@ -145,7 +145,7 @@ class LongValuesTest {
                 return "closed";
             }
         });
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5))
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5))
                 .until(() -> TestCluster.applied(cluster.node(node)).stream().anyMatch(index -> index > before + 5));
         return reply;
     }

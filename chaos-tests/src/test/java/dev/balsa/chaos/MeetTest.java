@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,22 +27,22 @@ class MeetTest extends ThreeNodes {
                 "--dir", directory.resolve("server").toString());
         try (AcknowledgedWrites writes = new AcknowledgedWrites(5, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             String known = cluster.node(1).ports().clusterAddress();
-            await().atMost(PATIENCE).until(() -> ask(own, "SET", "mine", "1").equals("+OK"));
+            await().atMost(TIMEOUT).until(() -> ask(own, "SET", "mine", "1").equals("+OK"));
             assertThat(addNode(own, known)).doesNotContain("New node added correctly");
             assertThat(ask(own, "CLUSTER", "MEET", cluster.node(1).ports().host(),
                     "" + cluster.node(1).ports().cluster())).contains("balsa node --join " + own.clusterAddress());
             assertThat(ask(own, "DEL", "mine")).isEqualTo(":1");
             writes.start();
             Until.acknowledged(writes, 200);
-            await().atMost(PATIENCE).until(() -> addNode(own, known).contains("New node added correctly"));
+            await().atMost(TIMEOUT).until(() -> addNode(own, known).contains("New node added correctly"));
             cluster.node(3).kill();
             cluster.node(3).start();
-            await().atMost(PATIENCE).until(() -> ask(own, "CLUSTER", "INFO").contains("cluster_known_nodes:4")
+            await().atMost(TIMEOUT).until(() -> ask(own, "CLUSTER", "INFO").contains("cluster_known_nodes:4")
                     && ask(own, "INCR", "probe-here").startsWith(":"));
             Until.acknowledged(writes, 200);
             writes.stop();
             assertThat(writes.verify(own)).as(cluster.logs()).isEmpty();
-            await().atMost(PATIENCE).until(() -> ask(own, "BALSA", "STATUS").contains("follower"));
+            await().atMost(TIMEOUT).until(() -> ask(own, "BALSA", "STATUS").contains("follower"));
         } finally {
             server.destroyForcibly().waitFor();
         }

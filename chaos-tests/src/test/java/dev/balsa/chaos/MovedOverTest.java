@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +37,7 @@ class MovedOverTest {
     private static final int RATE = Integer.getInteger("balsa.move.rate", 500);
     /** Of the tool, which holds neither the copy nor the changes. */
     private static final String HEAP = "-Xmx" + System.getProperty("balsa.move.heap", "64m");
-    private static final Duration LONG = PATIENCE.plusSeconds(KEYS / 2_000);
+    private static final Duration LONG = TIMEOUT.plusSeconds(KEYS / 2_000);
     private static final int MANY = 500_000;
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int TURNS_EACH_SECOND = 50;
@@ -121,7 +121,7 @@ class MovedOverTest {
     // -- the source -----------------------------------------------------------------------------------------------
 
     private static RespSocket connect(RedisServer redis) {
-        return await().atMost(PATIENCE).ignoreExceptions()
+        return await().atMost(TIMEOUT).ignoreExceptions()
                 .until(() -> RespSocket.connect("127.0.0.1", redis.port(), TIMEOUT_MILLIS), socket -> true);
     }
 

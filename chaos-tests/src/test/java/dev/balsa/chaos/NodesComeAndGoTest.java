@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +33,7 @@ class NodesComeAndGoTest extends ThreeNodes {
             another.start();
             Until.serves(another);
             remove(leader, another);
-            await().atMost(PATIENCE).until(() -> !leader.isAlive());
+            await().atMost(TIMEOUT).until(() -> !leader.isAlive());
             writes.stop();
             assertThat(writes.verify(another.ports())).as(cluster.logs()).isEmpty();
         }

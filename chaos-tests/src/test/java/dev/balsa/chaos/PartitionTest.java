@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,7 +36,7 @@ class PartitionTest {
         try (Namespaces network = Namespaces.create(3);
                 TestCluster cluster = TestCluster.createInNamespaces(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
-            await().atMost(PATIENCE).until(() -> cluster.nodes().stream().allMatch(node -> set(node, "k", "before")));
+            await().atMost(TIMEOUT).until(() -> cluster.nodes().stream().allMatch(node -> set(node, "k", "before")));
             cutTheLeaderOff(network, cluster);
         }
     }
@@ -63,7 +63,7 @@ class PartitionTest {
             NodeProcess other = cluster.node(old.number() % 3 + 1);
             network.isolate(old.number());
             long cut = System.nanoTime();
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> set(other, "k", "after"));
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> set(other, "k", "after"));
             System.out.println("milliseconds from the cut to a write on the other side: "
                     + (System.nanoTime() - cut) / 1_000_000);
 
@@ -73,7 +73,7 @@ class PartitionTest {
             assertThat(read.join()).as("a read at the old leader").doesNotContain("before");
 
             network.heal(old.number());
-            await().atMost(PATIENCE).until(() -> answer(old, "GET", "k").equals("$after"));
+            await().atMost(TIMEOUT).until(() -> answer(old, "GET", "k").equals("$after"));
             Until.acknowledged(writes, 500);
             writes.stop();
             assertThat(writes.verify(old.ports())).as(cluster.logs()).isEmpty();

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.chaos.client.RespSocket;
@@ -83,7 +83,7 @@ class PublishFanoutTest {
             for (int i = 0; i < SUBSCRIBERS; i++) {
                 subscribe(selector, address(cluster.node(1 + i % 2)), channel(i % CHANNELS));
             }
-            readUntilConfirmed(selector, System.nanoTime() + PATIENCE.toNanos());
+            readUntilConfirmed(selector, System.nanoTime() + TIMEOUT.toNanos());
             NodeProcess third = cluster.node(3);
             long before = wakeUps(third);
             long start = System.nanoTime();
@@ -93,7 +93,7 @@ class PublishFanoutTest {
             start = System.nanoTime();
             Thread publisher = Thread.ofPlatform().daemon().start(() -> publish(address(cluster.node(1))));
             // A slow machine publishes later, each message still to all.
-            long until = System.nanoTime() + Duration.ofSeconds(WARM_UP_SECONDS + SECONDS).plus(PATIENCE).toNanos();
+            long until = System.nanoTime() + Duration.ofSeconds(WARM_UP_SECONDS + SECONDS).plus(TIMEOUT).toNanos();
             while (measuredFrom == Long.MAX_VALUE && System.nanoTime() < until) {
                 read(selector);
             }

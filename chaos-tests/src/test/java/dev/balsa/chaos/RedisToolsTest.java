@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,8 +42,8 @@ class RedisToolsTest {
             Until.acknowledged(writes, 200);
             Cli.cluster(cluster.node(1), "move", "0-4000", "--to", "1");
             awaitGoodCheck(cluster.node(1));
-            NodeProcess replica = await().atMost(PATIENCE).until(() -> failedOver(cluster), Objects::nonNull);
-            await().atMost(PATIENCE).until(() -> ask(replica, "CLUSTER", "NODES").contains("myself,master"));
+            NodeProcess replica = await().atMost(TIMEOUT).until(() -> failedOver(cluster), Objects::nonNull);
+            await().atMost(TIMEOUT).until(() -> ask(replica, "CLUSTER", "NODES").contains("myself,master"));
             NodeProcess dead = cluster.node(replica.number() % 3 + 1);
             String id = ask(dead, "CLUSTER", "MYID").substring(1);
             assertThat(ask(replica, "CLUSTER", "FORGET", id)).contains("balsa cluster drain");
@@ -51,7 +51,7 @@ class RedisToolsTest {
             Until.acknowledged(writes, 200);
             for (NodeProcess node : cluster.nodes()) {
                 if (node != dead) {
-                    await().atMost(PATIENCE).until(() -> ask(node, "CLUSTER", "FORGET", id), "+OK"::equals);
+                    await().atMost(TIMEOUT).until(() -> ask(node, "CLUSTER", "FORGET", id), "+OK"::equals);
                 }
             }
             awaitGoodCheck(replica);
@@ -82,7 +82,7 @@ class RedisToolsTest {
 
     /** While leaders change, nodes may disagree for a moment. */
     private static void awaitGoodCheck(NodeProcess node) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(redisCli("--cluster", "check", node.ports().clusterAddress()))
                     .contains("[OK] All nodes agree about slots configuration", "[OK] All 16384 slots covered")
                     .doesNotContain("[ERR]", "[WARNING]");

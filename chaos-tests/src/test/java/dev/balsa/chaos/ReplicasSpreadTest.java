@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,19 +36,19 @@ class ReplicasSpreadTest {
             next.start();
             Until.allServe(cluster);
             // It gets its share, and others lose theirs; the first group is everywhere.
-            await().atMost(PATIENCE).until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
+            await().atMost(TIMEOUT).until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
                     && TestCluster.applied(next).size() > 1);
             Until.allServe(cluster);
             NodeProcess dead = Until.oneLeads(cluster);
             dead.kill();
             Until.acknowledged(writes, 200);
             // Each group has three members that live.
-            await().atMost(PATIENCE).until(() -> replicas(cluster) == 3 * GROUPS);
+            await().atMost(TIMEOUT).until(() -> replicas(cluster) == 3 * GROUPS);
             dead.start();
             Until.allServe(cluster);
             Until.acknowledged(writes, 200);
             Cli.cluster(dead, "replicas", "all", "--wait", "60");
-            await().atMost(PATIENCE).until(() -> replicas(cluster) == 4 * GROUPS);
+            await().atMost(TIMEOUT).until(() -> replicas(cluster) == 4 * GROUPS);
             writes.stop();
             assertThat(writes.verify(dead.ports())).as(cluster.logs()).isEmpty();
             Until.allAreSame(cluster);

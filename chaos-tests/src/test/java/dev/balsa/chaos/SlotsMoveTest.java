@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,10 +51,10 @@ class SlotsMoveTest {
         }
     }
 
-    /** @param patience 0: the order is given, and goes on by itself */
-    private static void move(TestCluster cluster, int target, int patience) {
+    /** @param timeout 0: the order is given, and goes on by itself */
+    private static void move(TestCluster cluster, int target, int timeout) {
         Cli.cluster(cluster.node(1), "move", "0-16383", "--to", Integer.toString(target),
-                "--wait", Integer.toString(patience));
+                "--wait", Integer.toString(timeout));
     }
 
     private static void assertEachSlotIsInOneGroup(TestCluster cluster) throws IOException {
@@ -62,7 +62,7 @@ class SlotsMoveTest {
         int count = 0;
         for (int group = 0; group < GROUPS; group++) {
             String asked = Integer.toString(group);
-            String shown = await().atMost(PATIENCE).until(() -> show(cluster, asked), text -> text.startsWith("*"));
+            String shown = await().atMost(TIMEOUT).until(() -> show(cluster, asked), text -> text.startsWith("*"));
             // *$version $held ...
             String held = shown.split(" ", -1)[1].substring(1);
             BitSet slots = Slots.parse(held);

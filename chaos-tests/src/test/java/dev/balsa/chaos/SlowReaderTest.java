@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +57,8 @@ class SlowReaderTest {
                         send(half, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000000\r\nbegun");
                     }
                 }
-                await().atMost(PATIENCE).during(Duration.ofSeconds(3)).until(() -> cluster.nodes().stream().allMatch(NodeProcess::isAlive));
+                await().atMost(TIMEOUT).during(Duration.ofSeconds(3))
+                        .until(() -> cluster.nodes().stream().allMatch(NodeProcess::isAlive));
                 Until.acknowledged(writes, 500);
                 // One who reads gets everything, whatever the others do.
                 readAll(cluster.node(2));
@@ -100,7 +101,7 @@ class SlowReaderTest {
     }
 
     private static void read(Socket reader, int replies, int bytes) throws IOException {
-        reader.setSoTimeout((int) PATIENCE.toMillis());
+        reader.setSoTimeout((int) TIMEOUT.toMillis());
         InputStream in = new BufferedInputStream(reader.getInputStream(), 1 << 16);
         String head = "$" + bytes + "\r\n";
         for (int i = 0; i < replies; i++) {

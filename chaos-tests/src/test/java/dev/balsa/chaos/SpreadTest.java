@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,7 +44,7 @@ class SpreadTest {
         directives.add("spread-leaders-after-millis 500");
         cluster = TestCluster.create(directory, 3, 3, directives.toArray(String[]::new));
         cluster.startAll();
-        await().atMost(PATIENCE).until(() -> leaders(1).size() == 3 && leaders(2).size() == 3 && leaders(3).size() == 3);
+        await().atMost(TIMEOUT).until(() -> leaders(1).size() == 3 && leaders(2).size() == 3 && leaders(3).size() == 3);
     }
 
     @AfterEach
@@ -59,7 +59,7 @@ class SpreadTest {
         start();
         awaitSpread();
         cluster.node(2).kill();
-        await().atMost(PATIENCE).until(() -> leaders(1).size() == 3 && !leaders(1).contains(2));
+        await().atMost(TIMEOUT).until(() -> leaders(1).size() == 3 && !leaders(1).contains(2));
         cluster.node(2).start();
         awaitSpread();
     }
@@ -108,7 +108,7 @@ class SpreadTest {
 
     /** By hand, as a person would; how far it gets before the spreading begins again does not matter. */
     private void moveAllToOne(int to) {
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             NodeProcess.Ports target = cluster.node(to).ports();
             for (NodeProcess from : cluster.nodes()) {
                 if (from.number() != to) {
@@ -135,7 +135,7 @@ class SpreadTest {
     }
 
     private void awaitSpread() {
-        await().atMost(PATIENCE).until(() -> leaders(1).equals(List.of(1, 2, 3)) && leaders(3).equals(List.of(1, 2, 3)));
+        await().atMost(TIMEOUT).until(() -> leaders(1).equals(List.of(1, 2, 3)) && leaders(3).equals(List.of(1, 2, 3)));
     }
 
     /**

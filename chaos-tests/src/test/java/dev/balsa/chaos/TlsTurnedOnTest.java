@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -75,7 +75,7 @@ class TlsTurnedOnTest {
         Until.serves(node);
         // The next one may only go when this one counts for a majority again.
         List<Long> all = applied(other);
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             List<Long> own = applied(node);
             return own.size() == all.size() && own.get(0) >= all.get(0) && own.get(1) >= all.get(1);
         });
@@ -123,14 +123,14 @@ class TlsTurnedOnTest {
             Files.write(configuration, lines);
             cluster.startAll();
             Until.allServe(cluster);
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> ask(proxy).equals("+PONG"));
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> ask(proxy).equals("+PONG"));
             Thread writer = Thread.ofPlatform().start(() -> write(proxy));
             try {
                 for (String mode : List.of("optional", "yes")) {
                     for (NodeProcess node : cluster.nodes()) {
                         long before = written.get();
                         restart(cluster, node, mode);
-                        await().atMost(PATIENCE).until(() -> written.get() > before + 100);
+                        await().atMost(TIMEOUT).until(() -> written.get() > before + 100);
                     }
                 }
             } finally {
@@ -157,7 +157,7 @@ class TlsTurnedOnTest {
             proxy.kill();
             become(configuration, "yes");
             proxy.start();
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> ask(proxy).equals("+PONG"));
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> ask(proxy).equals("+PONG"));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,7 +78,7 @@ class TrackedCopiesTest {
             running.set(false);
             writer.join();
             Until.serves(readersNode);
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(reader.call("PING")).isEqualTo("PONG");
                 reader.copies.forEach((key, value) -> assertThat(value).isGreaterThanOrEqualTo(written.get(key)));
             });
@@ -123,7 +123,7 @@ class TrackedCopiesTest {
         int enough = (half + 1) * INVALID_MIN / 2;
         long end = System.nanoTime() + seconds * 1_000_000_000L;
         // Longer on a machine that is busy elsewhere.
-        while (System.nanoTime() < end || reader.invalid <= enough && System.nanoTime() < end + PATIENCE.toNanos()) {
+        while (System.nanoTime() < end || reader.invalid <= enough && System.nanoTime() < end + TIMEOUT.toNanos()) {
             int key = random.nextInt(KEYS);
             reader.takePushes();
             long newest = written.get(key);

@@ -12,32 +12,32 @@ import java.util.List;
 
 /** Waits for what must become true of a cluster, two minutes at most. Functions. */
 public final class Until {
-    public static final Duration PATIENCE = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Until() {}
 
     public static void allServe(TestCluster cluster) {
-        await().atMost(PATIENCE).until(() -> cluster.nodes().stream().allMatch(TestCluster::serves));
+        await().atMost(TIMEOUT).until(() -> cluster.nodes().stream().allMatch(TestCluster::serves));
     }
 
     static void serves(NodeProcess node) {
-        await().atMost(PATIENCE).until(() -> TestCluster.serves(node));
+        await().atMost(TIMEOUT).until(() -> TestCluster.serves(node));
     }
 
     /** Until somebody leads the group of slot 0; who it is. */
     static NodeProcess oneLeads(TestCluster cluster) {
-        return cluster.node(await().atMost(PATIENCE).until(cluster::leader, number -> number > 0));
+        return cluster.node(await().atMost(TIMEOUT).until(cluster::leader, number -> number > 0));
     }
 
     /** Until so many more writes have been acknowledged. */
     static void acknowledged(AcknowledgedWrites writes, long count) {
         long from = writes.acknowledged();
-        await().atMost(PATIENCE).until(() -> writes.acknowledged() >= from + count);
+        await().atMost(TIMEOUT).until(() -> writes.acknowledged() >= from + count);
     }
 
     /** Until all replicas have applied the same and hold the same. */
     static void allAreSame(TestCluster cluster) {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             List<String> digests = new ArrayList<>();
             for (NodeProcess node : cluster.nodes()) {
                 digests.add(TestCluster.digest(node));

@@ -1,6 +1,6 @@
 package dev.balsa.chaos;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,7 +87,7 @@ class WaitingClientsTest {
                 int number = i;
                 threads.add(Thread.startVirtualThread(() -> take(cluster, number, stream)));
             }
-            await().atMost(PATIENCE).until(() -> waiting.get() >= CLIENTS);
+            await().atMost(TIMEOUT).until(() -> waiting.get() >= CLIENTS);
             int leader = Until.oneLeads(cluster).number();
             NodeProcess other = cluster.node(leader % 3 + 1);
             Thread producer = Thread.startVirtualThread(() -> push(other.ports(), stream));
@@ -95,7 +95,7 @@ class WaitingClientsTest {
             int first = pushed.size();
             measuredSinceNanos = System.nanoTime();
             measured = true;
-            await().atMost(PATIENCE).until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS
+            await().atMost(TIMEOUT).until(() -> System.nanoTime() - measuredSinceNanos > KILLED_AFTER_NANOS
                     && delivered.size() > KILLED_AFTER);
             int before = pushed.size();
             pushedBeforePerSecond = (before - first) * 1_000_000_000L / (System.nanoTime() - measuredSinceNanos);
@@ -118,7 +118,7 @@ class WaitingClientsTest {
         for (int second = 0; second < WARM_UP_SECONDS_MAX && pushed.size() - last < PUSHES_PER_SECOND * 0.98; second++) {
             last = pushed.size();
             long since = System.nanoTime();
-            await().atMost(PATIENCE).until(() -> System.nanoTime() - since > 1_000_000_000L);
+            await().atMost(TIMEOUT).until(() -> System.nanoTime() - since > 1_000_000_000L);
         }
     }
 
@@ -228,7 +228,7 @@ class WaitingClientsTest {
     private boolean isOver() {
         long nanos = measured ? System.nanoTime() - measuredSinceNanos : 0;
         return nanos > SECONDS * 1_000_000_000L && pushed.size() >= pushedMin
-                || nanos > PATIENCE.multipliedBy(2).toNanos();
+                || nanos > TIMEOUT.multipliedBy(2).toNanos();
     }
 
     private void countAnswers(Link link, int first, Semaphore room) {

@@ -9,7 +9,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.OpenFiles;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -37,21 +37,21 @@ public final class Proxy implements AutoCloseable {
     private static final int USERS_REFRESH_MILLIS = 1_000;
 
     private final Topology topology;
-    private final Front front;
+    private final Frontend frontend;
     private final Listeners listeners;
     private final ChannelLinks channelLinks;
     private final @Nullable HttpPort http;
     private volatile @Nullable Future<?> refreshingCommands;
     private volatile @Nullable Future<?> refreshingUsers;
 
-    private Proxy(Topology topology, Front front, UpstreamSettings settings, Listeners listeners,
+    private Proxy(Topology topology, Frontend frontend, UpstreamSettings settings, Listeners listeners,
             @Nullable HttpPort http) {
         this.http = http;
         this.topology = topology;
-        this.front = front;
+        this.frontend = frontend;
         this.listeners = listeners;
         this.channelLinks = new ChannelLinks(
-                front.channels(), front.invalidations(), settings, topology.loop(), topology::addresses);
+                frontend.channels(), frontend.invalidations(), settings, topology.loop(), topology::addresses);
     }
 
     /**
@@ -80,15 +80,15 @@ public final class Proxy implements AutoCloseable {
             }
             throw e;
         }
-        Front[] made = new Front[1];
-        config.front().follow(settings);
-        config.front().maxclients(OpenFiles.clients(config.front().maxclients()));
+        Frontend[] made = new Frontend[1];
+        config.frontend().follow(settings);
+        config.frontend().maxclients(OpenFiles.clients(config.frontend().maxclients()));
         ProxySettings own = new ProxySettings(settings, config.file());
         ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, () -> made[0].stats().reset(),
                 () -> made[0].commands());
-        Front front = new Front(config.front(), commands, topology, admin);
-        made[0] = front;
-        Proxy proxy = new Proxy(topology, front, links, new Listeners(config.bind(), front, loops, tls), http);
+        Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
+        made[0] = frontend;
+        Proxy proxy = new Proxy(topology, frontend, links, new Listeners(config.bind(), frontend, loops, tls), http);
         proxy.awaitUsers(config.startTimeoutSeconds());
         try {
             proxy.listeners.open(config.port(), Mode.PLAIN, null);
@@ -101,7 +101,7 @@ public final class Proxy implements AutoCloseable {
         settings.checkAllAreFollowed();
         topology.start();
         if (http != null) {
-            http.serve(new ProxyFigures(topology), front);
+            http.serve(new ProxyMetrics(topology), frontend);
         }
         proxy.refreshingCommands = topology.loop().scheduleWithFixedDelay(
                 BackgroundFailures.guarded("command table refresh", proxy::refreshCommands),
@@ -160,7 +160,7 @@ public final class Proxy implements AutoCloseable {
         var _ = topology.askAny(Args.of("COMMAND")).handle((bytes, failure) -> {
             if (failure == null) {
                 try {
-                    front.updateCommands(SpecReply.read(bytes));
+                    frontend.updateCommands(SpecReply.read(bytes));
                 } catch (IllegalArgumentException e) {
                     log.warn("a node's command table cannot be read: {}", e.getMessage());
                 }
@@ -180,10 +180,10 @@ public final class Proxy implements AutoCloseable {
     }
 
     private CompletableFuture<?> refreshUsers() {
-        long known = front.users().version();
+        long known = frontend.users().version();
         return topology.askAny(Args.of("BALSA", "USERS", Long.toString(known))).thenAccept(bytes -> {
             try {
-                front.takeUsers(RespReply.parse(bytes));
+                frontend.takeUsers(RespReply.parse(bytes));
             } catch (IllegalArgumentException e) {
                 log.warn("a node's users cannot be read: {}", e.getMessage());
             }
@@ -195,8 +195,8 @@ public final class Proxy implements AutoCloseable {
         return listeners.port();
     }
 
-    public Front front() {
-        return front;
+    public Frontend frontend() {
+        return frontend;
     }
 
     /** Listens no more and closes all connections. */
@@ -206,7 +206,7 @@ public final class Proxy implements AutoCloseable {
             http.close();
         }
         listeners.close();
-        front.clients().closeAll();
+        frontend.clients().closeAll();
         channelLinks.close();
         topology.stop();
         Future<?> refreshing = refreshingCommands;

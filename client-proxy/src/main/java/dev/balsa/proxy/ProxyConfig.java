@@ -9,8 +9,8 @@ import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.DirectiveTable;
 import dev.balsa.proxy.config.Ignored;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.FrontSettings;
-import dev.balsa.proxy.front.FrontSettings.DebugAccess;
+import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
 import dev.balsa.proxy.tls.TlsDirectives;
 import dev.balsa.proxy.transport.IoTransport;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param startTimeoutSeconds how long the first contact with the cluster may take
  * @param own the value of every directive of {@link #OWN}
  * @param file that was read, absolute; null: none. CONFIG REWRITE writes it
- * @param front what clients meet
+ * @param frontend what clients meet
  */
 public record ProxyConfig(
         List<String> seeds,
@@ -47,7 +47,7 @@ public record ProxyConfig(
         int startTimeoutSeconds,
         Map<String, String> own,
         @Nullable Path file,
-        FrontSettings front) {
+        FrontendSettings frontend) {
     private static final Logger log = LoggerFactory.getLogger(ProxyConfig.class);
     private static final int PORT_MAX = 65_535;
     private static final int START_SECONDS = 60;
@@ -91,7 +91,7 @@ public record ProxyConfig(
     /** A proxy with default settings. */
     public static ProxyConfig of(List<String> seeds, String bind, int port) {
         return new ProxyConfig(List.copyOf(seeds), List.of(bind), port, 1, IoTransport.named("auto"), "", START_SECONDS,
-                Map.of(), null, new FrontSettings());
+                Map.of(), null, new FrontendSettings());
     }
 
     /**
@@ -127,7 +127,7 @@ public record ProxyConfig(
         IoTransport transport = IoTransport.named("auto");
         String masterauth = "";
         int startSeconds = START_SECONDS;
-        FrontSettings front = new FrontSettings();
+        FrontendSettings frontend = new FrontendSettings();
         for (Directive d : directives) {
             switch (d.name()) {
                 case "seeds" -> seeds = addresses(d);
@@ -139,7 +139,7 @@ public record ProxyConfig(
                 case "start-timeout-seconds" -> startSeconds = (int) d.number(1, 86_400);
                 default -> {
                     if (OWN.find(d.name()) == null) {
-                        front(d, front);
+                        frontend(d, frontend);
                     }
                 }
             }
@@ -155,7 +155,7 @@ public record ProxyConfig(
         }
         boolean onlyTls = port == 0 && !own.getOrDefault("tls-port", "0").equals("0");
         return new ProxyConfig(seeds, bind, onlyTls ? -1 : port, threads, transport, masterauth, startSeconds, own,
-                file, front);
+                file, frontend);
     }
 
     /** The values in force from now on of what CONFIG SET changes here and not in the nodes. */
@@ -176,22 +176,23 @@ public record ProxyConfig(
         return IoTransport.named(d.value());
     }
 
-    private static void front(Directive d, FrontSettings front) {
+    private static void frontend(Directive d, FrontendSettings frontend) {
         switch (d.name()) {
-            case "requirepass" -> front.requirepass(d.value());
-            case "maxclients" -> front.maxclients((int) d.number(1, Integer.MAX_VALUE));
-            case "timeout" -> front.timeoutSeconds((int) d.number(0, Integer.MAX_VALUE));
-            case "tcp-backlog" -> front.tcpBacklog((int) d.number(0, Integer.MAX_VALUE));
-            case "databases" -> front.databases((int) d.number(1, 16));
-            case "client-subscriptions-max" -> front.subscriptionsMax((int) d.number(0, Integer.MAX_VALUE));
-            case "tracking-table-max-keys" -> front.trackedKeysMax(d.number(0, Long.MAX_VALUE));
-            case "client-unanswered-max" -> front.unansweredMax((int) d.number(1, 1 << 20));
-            case "route-timeout-millis" -> front.routeTimeoutMillis(d.number(0, 3_600_000));
-            case "busy-wait-millis" -> front.busyWaitMillis(d.number(0, 3_600_000));
-            case "proto-max-bulk-len" -> front.requestLimits(front.requestLimits().withBulkMaxBytes(size(d)));
-            case "client-query-buffer-limit" -> front.requestLimits(front.requestLimits().withRequestMaxBytes(size(d)));
-            case "client-output-buffer-limit" -> outputLimit(d, front);
-            case "enable-debug-command" -> front.debugAccess(debugAccess(d));
+            case "requirepass" -> frontend.requirepass(d.value());
+            case "maxclients" -> frontend.maxclients((int) d.number(1, Integer.MAX_VALUE));
+            case "timeout" -> frontend.timeoutSeconds((int) d.number(0, Integer.MAX_VALUE));
+            case "tcp-backlog" -> frontend.tcpBacklog((int) d.number(0, Integer.MAX_VALUE));
+            case "databases" -> frontend.databases((int) d.number(1, 16));
+            case "client-subscriptions-max" -> frontend.subscriptionsMax((int) d.number(0, Integer.MAX_VALUE));
+            case "tracking-table-max-keys" -> frontend.trackedKeysMax(d.number(0, Long.MAX_VALUE));
+            case "client-unanswered-max" -> frontend.unansweredMax((int) d.number(1, 1 << 20));
+            case "route-timeout-millis" -> frontend.routeTimeoutMillis(d.number(0, 3_600_000));
+            case "busy-wait-millis" -> frontend.busyWaitMillis(d.number(0, 3_600_000));
+            case "proto-max-bulk-len" -> frontend.requestLimits(frontend.requestLimits().withBulkMaxBytes(size(d)));
+            case "client-query-buffer-limit" ->
+                    frontend.requestLimits(frontend.requestLimits().withRequestMaxBytes(size(d)));
+            case "client-output-buffer-limit" -> outputLimit(d, frontend);
+            case "enable-debug-command" -> frontend.debugAccess(debugAccess(d));
             default -> throw d.unknown();
         }
     }
@@ -213,7 +214,7 @@ public record ProxyConfig(
         return (int) bytes;
     }
 
-    private static void outputLimit(Directive d, FrontSettings front) {
+    private static void outputLimit(Directive d, FrontendSettings frontend) {
         List<String> v = d.values();
         boolean messages = v.getFirst().equals("pubsub");
         if (v.size() != 4 || (!messages && !v.getFirst().equals("normal"))) {
@@ -224,9 +225,9 @@ public record ProxyConfig(
             long soft = ConfigFile.parseBytes(v.get(2));
             int seconds = Integer.parseUnsignedInt(v.get(3));
             if (messages) {
-                front.messagesLimit(new FrontSettings.OutputLimit(hard, soft, seconds));
+                frontend.messagesLimit(new FrontendSettings.OutputLimit(hard, soft, seconds));
             } else {
-                front.outputLimit(hard, soft, seconds);
+                frontend.outputLimit(hard, soft, seconds);
             }
         } catch (NumberFormatException _) {
             throw d.error("'" + d.name() + "' has a value that is no number: " + String.join(" ", v));

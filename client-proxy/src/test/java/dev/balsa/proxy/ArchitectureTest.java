@@ -12,7 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "dev.balsa.proxy", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule a_front_needs_proto_and_netty_only = classes()
+    static final ArchRule a_frontend_needs_proto_and_netty_only = classes()
             .should().onlyDependOnClassesThat().resideInAnyPackage(
                     "java..", "jdk.net..", "com.sun.management..", "javax.crypto..", "javax.net.ssl..",
                     "org.jspecify..", "org.slf4j..", "io.netty..", "dev.balsa.proto..", "dev.balsa.proxy..")

@@ -57,8 +57,8 @@ class AtNodesTest extends ScriptedNodes {
             assertThat(client.call("BALSA AT * GET k")).startsWith("-ERR BALSA AT is for what a node says of itself");
             assertThat(client.call("BALSA AT * BALSA GROUP 0 GET")).startsWith("-ERR BALSA AT is for");
             assertThat(client.call("BALSA AT n7 INFO")).startsWith("-ERR no node is 'n7'");
-            proxy.front().users().configure(List.of("few", "on", "nopass", "+balsa|at", "+time"));
-            proxy.front().users().configure(List.of("sees", "on", "nopass", "+balsa|at", "+info"));
+            proxy.frontend().users().configure(List.of("few", "on", "nopass", "+balsa|at", "+time"));
+            proxy.frontend().users().configure(List.of("sees", "on", "nopass", "+balsa|at", "+info"));
             client.call("AUTH few x");
             assertThat(client.call("BALSA AT * INFO")).startsWith("-NOPERM").contains("'info'");
             client.call("AUTH sees x");

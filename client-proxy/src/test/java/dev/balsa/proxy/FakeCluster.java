@@ -11,8 +11,8 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.Front;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.proxy.tls.Tls;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * asked.
  */
 public final class FakeCluster implements ClusterView, AutoCloseable {
-    public final FrontSettings settings = new FrontSettings();
+    public final FrontendSettings settings = new FrontendSettings();
     public final List<FakeGroup> groups = new ArrayList<>();
-    public final Front front;
+    public final Frontend frontend;
     public final List<String> leaders = new ArrayList<>();
     /** Not null: all slots have moved, and this is the way to their leaders. */
     public volatile @Nullable FakeGroup onward;
@@ -51,7 +51,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
         }
         map = new ClusterMap(1, List.of(), members);
         slots = new SlotMap(map);
-        front = new Front(settings, TestCommands.specs(), this, FakeCluster::admin);
+        frontend = new Frontend(settings, TestCommands.specs(), this, FakeCluster::admin);
     }
 
     private static void admin(Request request, Args args) {
@@ -65,7 +65,8 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     }
 
     public int listen(Mode mode, @Nullable Tls tls) throws IOException {
-        RespServer server = RespServer.listen(front, mode, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        RespServer server =
+                RespServer.listen(frontend, mode, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops, tls == null ? null : tls.accepting(mode == Mode.CLUSTER ? Tls.Port.CLUSTER : Tls.Port.CLIENTS));
         servers.add(server);
         return server.port();
@@ -119,7 +120,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     @Override
     public void close() {
         servers.forEach(RespServer::close);
-        front.clients().closeAll();
+        frontend.clients().closeAll();
         loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.front.FrontSettings.DebugAccess;
+import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
 import dev.balsa.proxy.transport.IoTransport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,11 +32,11 @@ class ProxyConfigTest {
         assertThat(config.seeds()).containsExactly("10.0.0.1:7379", "node2:7379");
         assertThat(config.port()).isEqualTo(6380);
         assertThat(config.masterauth()).isEqualTo("c");
-        assertThat(config.front().requirepass()).isEqualTo("a b");
-        assertThat(config.front().maxclients()).isEqualTo(7);
-        assertThat(config.front().outputHardLimitBytes()).isEqualTo(2 << 20);
-        assertThat(config.front().requestLimits().bulkMaxBytes()).isEqualTo(8 << 20);
-        assertThat(config.front().debugAccess()).isEqualTo(DebugAccess.LOCAL);
+        assertThat(config.frontend().requirepass()).isEqualTo("a b");
+        assertThat(config.frontend().maxclients()).isEqualTo(7);
+        assertThat(config.frontend().outputHardLimitBytes()).isEqualTo(2 << 20);
+        assertThat(config.frontend().requestLimits().bulkMaxBytes()).isEqualTo(8 << 20);
+        assertThat(config.frontend().debugAccess()).isEqualTo(DebugAccess.LOCAL);
     }
 
     @Test

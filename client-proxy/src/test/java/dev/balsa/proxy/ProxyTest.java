@@ -159,7 +159,7 @@ class ProxyTest extends ScriptedNodes {
         Topology topology = new Topology(List.of(nodes.getFirst().address()), UpstreamSettings.DEFAULT, loops.next());
         topology.refresh().get(20, TimeUnit.SECONDS);
         MetricsText text = new MetricsText();
-        new ProxyFigures(topology).write(text);
+        new ProxyMetrics(topology).write(text);
         topology.stop();
         assertThat(text.toString().replaceAll("(?m)\\d+$", "0")).isEqualTo("""
                 # HELP redis_up Always 1: who is down answers nothing.
@@ -184,9 +184,9 @@ class ProxyTest extends ScriptedNodes {
     @Test
     void clients_leave_files_for_the_links_to_nodes() throws IOException {
         ProxyConfig config = ProxyConfig.of(List.of(nodes.getFirst().address()), "127.0.0.1", 0);
-        config.front().maxclients(Integer.MAX_VALUE);
+        config.frontend().maxclients(Integer.MAX_VALUE);
         try (Proxy proxy = Proxy.start(config, loops, () -> {})) {
-            assertThat(proxy.front().settings().maxclients()).isLessThan(Integer.MAX_VALUE);
+            assertThat(proxy.frontend().settings().maxclients()).isLessThan(Integer.MAX_VALUE);
         }
     }
 
@@ -194,8 +194,8 @@ class ProxyTest extends ScriptedNodes {
     void settings_of_connections_are_the_proxy_s_own() throws IOException {
         try (Proxy proxy = start(); RawClient client = new RawClient(proxy.port())) {
             assertThat(client.call("CONFIG SET tcp-keepalive 60 protected-mode no")).isEqualTo("+OK");
-            assertThat(proxy.front().settings().keepaliveSeconds()).isEqualTo(60);
-            assertThat(proxy.front().settings().protectedMode()).isFalse();
+            assertThat(proxy.frontend().settings().keepaliveSeconds()).isEqualTo(60);
+            assertThat(proxy.frontend().settings().protectedMode()).isFalse();
             assertThat(client.call("CONFIG GET tcp-keepalive")).isEqualTo("*2 $13 tcp-keepalive $2 60");
             assertThat(nodes.getFirst().asked).noneMatch(asked -> asked.contains("tcp-keepalive"));
         }
@@ -289,7 +289,7 @@ class ProxyTest extends ScriptedNodes {
                 // It is gone without a word, as after a crash.
                 waiting.socket().setSoLinger(true, 0);
             }
-            await().atMost(20, TimeUnit.SECONDS).until(() -> proxy.front().clients().count() == 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> proxy.frontend().clients().count() == 1);
             // Both are on their way at once.
             other.send("SET a 2\r\nSET a 3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(other.replies(2)).containsOnly("+OK");

@@ -103,7 +103,7 @@ final class FirstStart {
             LOG.info("first start: reading {}, which a Redis has left here", data);
             data.passedOver().forEach(path -> LOG.info("first start: {} is not read, {}", path, data.isAppendOnly()
                     ? "because the appendonly file counts" : "because the configuration says 'appendonly no'"));
-            Staging staging = Staging.load(data, new Told());
+            Staging staging = Staging.load(data, new ImportLogger());
             staging.fitsInto(config.databases());
             return staging;
         } catch (IOException e) {
@@ -149,7 +149,7 @@ final class FirstStart {
             putPieces(group, database, key, entry);
         }
         keys++;
-        if (pace.isTimeToTell()) {
+        if (pace.isReportDue()) {
             LOG.info("first start: {} of {} keys written to the log", keys, total);
         }
     }
@@ -165,8 +165,8 @@ final class FirstStart {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (entry.deadlineMillis() != 0) {
-            submit(group, database, Args.of(ascii("PEXPIREAT"), key, ascii(Long.toString(entry.deadlineMillis()))));
+        if (entry.expireAtMillis() != 0) {
+            submit(group, database, Args.of(ascii("PEXPIREAT"), key, ascii(Long.toString(entry.expireAtMillis()))));
         }
     }
 
@@ -181,13 +181,13 @@ final class FirstStart {
         byte[] value = entry.isInteger()
                 ? ascii(Long.toString(entry.integer()))
                 : bytes(entry.segment(), entry.valueOffset(), entry.valueLength());
-        return entry.deadlineMillis() == 0
+        return entry.expireAtMillis() == 0
                 ? Args.of(ascii("SET"), key, value)
-                : Args.of(ascii("SET"), key, value, ascii("PXAT"), ascii(Long.toString(entry.deadlineMillis())));
+                : Args.of(ascii("SET"), key, value, ascii("PXAT"), ascii(Long.toString(entry.expireAtMillis())));
     }
 
     private static Args restore(byte[] key, EntryView entry) {
-        byte[] deadline = ascii(Long.toString(entry.deadlineMillis()));
+        byte[] deadline = ascii(Long.toString(entry.expireAtMillis()));
         return Args.of(ascii("RESTORE"), key, deadline, DumpPayload.dump(entry), ascii("ABSTTL"));
     }
 
@@ -217,7 +217,7 @@ final class FirstStart {
     private static final class Pace {
         private long toldNanos = System.nanoTime();
 
-        boolean isTimeToTell() {
+        boolean isReportDue() {
             long now = System.nanoTime();
             boolean tell = now - toldNanos >= PROGRESS_NANOS;
             if (tell) {
@@ -248,7 +248,7 @@ final class FirstStart {
         return copy;
     }
 
-    private static final class Told implements RedisData.Hearer {
+    private static final class ImportLogger implements RedisData.Listener {
         private final Pace pace = new Pace();
 
         @Override
@@ -258,7 +258,7 @@ final class FirstStart {
 
         @Override
         public void moved(Path file, long bytes) {
-            if (pace.isTimeToTell()) {
+            if (pace.isReportDue()) {
                 LOG.info("first start: {} MiB of {} read", bytes >> 20, file.getFileName());
             }
         }

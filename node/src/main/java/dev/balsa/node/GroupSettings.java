@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.census.HeapShare;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.shared.ScriptLimits;
@@ -91,13 +91,14 @@ final class GroupSettings implements GroupEnvironment {
     }
 
     @Override
-    public String heldBack() {
-        return identity.level().number() == NodeLevel.FIRST ? NodeLevel.heldBack(NodeLevel.FIRST) : "";
+    public String unfinalizedReason() {
+        return identity.level().number() == ClusterVersion.FIRST
+                ? ClusterVersion.unfinalizedReason(ClusterVersion.FIRST) : "";
     }
 
     @Override
     public boolean allowsLevel3() {
-        return identity.level().number() >= NodeLevel.REDIS_8;
+        return identity.level().number() >= ClusterVersion.REDIS_8;
     }
 
     @Override
@@ -125,8 +126,8 @@ final class GroupSettings implements GroupEnvironment {
     public boolean evictElsewhere() {
         EvictionPolicy policy = eviction.policy();
         boolean possible = policy.evicts() && groups.size() > 1 && groups.stream()
-                .flatMap(group -> group.figures().keys().stream())
-                .anyMatch(keys -> (policy.onlyWithDeadline() ? keys.withDeadline() : keys.count()) > 0);
+                .flatMap(group -> group.stats().keys().stream())
+                .anyMatch(keys -> (policy.onlyWithExpiry() ? keys.withExpiry() : keys.count()) > 0);
         if (possible) {
             evictIfFull();
         }

@@ -7,9 +7,9 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
-import dev.balsa.proxy.command.PubSubFigures;
-import dev.balsa.proxy.front.Front;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.command.PubSubStats;
+import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.tracking.Invalidations;
@@ -29,19 +29,19 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
     private volatile boolean wanted;
     private volatile boolean missesWanted;
     private volatile Invalidations invalidations = new Invalidations();
-    private volatile @Nullable Front front;
+    private volatile @Nullable Frontend frontend;
     private volatile @Nullable Backend administration;
 
     /** Whose clients are told, and who answers what scripts ask about the node. */
-    void serve(Front to, Backend answering) {
+    void serve(Frontend to, Backend answering) {
         administration = answering;
-        front = to;
+        frontend = to;
         invalidations = to.invalidations();
     }
 
     @Override
     public void denied(Denial.Reason reason, String object, String user, long clientId) {
-        Front noting = front;
+        Frontend noting = frontend;
         if (noting != null) {
             noting.denied(reason, object, user, clientId);
         }
@@ -49,7 +49,7 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
 
     @Override
     public void called(long clientId, int database, Args args, boolean failed) {
-        Front counting = front;
+        Frontend counting = frontend;
         if (counting != null) {
             counting.calledByScript(clientId, database, args, failed);
         }
@@ -57,7 +57,7 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
 
     @Override
     public void refused(Args args) {
-        Front counting = front;
+        Frontend counting = frontend;
         if (counting != null) {
             counting.refusedToScript(args);
         }
@@ -65,7 +65,7 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
 
     @Override
     public void erred(byte[] reply, int offset, int length, int times) {
-        Front counting = front;
+        Frontend counting = frontend;
         if (counting != null) {
             counting.stats().errors(reply, offset, length, times);
         }
@@ -73,19 +73,19 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
 
     @Override
     public void answer(Args args, RespWriter reply) {
-        Front asked = front;
+        Frontend asked = frontend;
         Backend answering = administration;
         CommandEntry entry = asked == null ? null : asked.commands().find(args);
         if (asked == null || answering == null || entry == null) {
             reply.error("LOADING Redis is loading the dataset in memory");
-        } else if (entry.debug() && asked.settings().debugAccess() != FrontSettings.DebugAccess.YES) {
-            reply.error(AskedByScript.REFUSED);
+        } else if (entry.debug() && asked.settings().debugAccess() != FrontendSettings.DebugAccess.YES) {
+            reply.error(ScriptNodeRequest.REFUSED);
         } else if (entry.name().equals("debug|sleep")) {
-            AskedByScript.sleep(args, reply);
+            ScriptNodeRequest.sleep(args, reply);
         } else if (entry.kind() == CommandEntry.Kind.PUBSUB) {
-            PubSubFigures.run(asked.channels(), entry, args, reply);
+            PubSubStats.run(asked.channels(), entry, args, reply);
         } else {
-            AskedByScript question = new AskedByScript(entry.spec(), reply);
+            ScriptNodeRequest question = new ScriptNodeRequest(entry.spec(), reply);
             answering.submit(question, args);
             question.end();
         }

@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
-import dev.balsa.node.cluster.LeaderSpread;
+import dev.balsa.node.cluster.LeaderBalancer;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group for {@link LeaderSpread}. Only its leader asks for more than who leads. */
-record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Wishes> wishes) implements LeaderSpread.Led {
+/** A group for {@link LeaderBalancer}. Only its leader asks for more than who leads. */
+record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<PlacementPolicy> policy)
+        implements LeaderBalancer.Led {
     @Override
     public String preferred() {
         ClusterMap map = identity.map();
@@ -19,11 +20,11 @@ record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Wishes> 
         if (row == null || !isLeader()) {
             return "";
         }
-        String first = address(map.node(PreferredLeaders.of(map, row, wishes.get())));
+        String first = address(map.node(PreferredLeaders.of(map, row, policy.get())));
         if (!hasToLeave()) {
             // With one group there is nothing to spread.
-            boolean spreads = map.groups().size() > 1 && wishes.get().balance() != Wishes.Balance.OFF;
-            return spreads || isWished() ? first : "";
+            boolean spreads = map.groups().size() > 1 && policy.get().balance() != PlacementPolicy.Balance.OFF;
+            return spreads || isDesired() ? first : "";
         }
         String next = group.successor(first::equals);
         next = next != null ? next : group.successor(address -> mayLead(row, address));
@@ -37,19 +38,19 @@ record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Wishes> 
     /** It is to lead nothing, or is no longer to have this group. */
     private boolean hasToLeave() {
         ClusterMap.Group row = identity.map().group(group.spec().id());
-        return wishes.get().drained().contains(identity.nodeId())
+        return policy.get().drained().contains(identity.nodeId())
                 || row != null && !row.members().contains(identity.nodeId());
     }
 
     private boolean mayLead(ClusterMap.Group row, String raftAddress) {
         ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
-        return node != null && row.members().contains(node.id()) && !wishes.get().drained().contains(node.id());
+        return node != null && row.members().contains(node.id()) && !policy.get().drained().contains(node.id());
     }
 
     @Override
-    public boolean isWished() {
-        return hasToLeave() || wishes.get().leaders().containsKey(group.spec().id())
-                || wishes.get().balance() == Wishes.Balance.NOW && identity.map().groups().size() > 1;
+    public boolean isDesired() {
+        return hasToLeave() || policy.get().leaders().containsKey(group.spec().id())
+                || policy.get().balance() == PlacementPolicy.Balance.NOW && identity.map().groups().size() > 1;
     }
 
     @Override
@@ -73,7 +74,7 @@ record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Wishes> 
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(String raftAddress) {
-        return group.handOver(raftAddress);
+    public CompletableFuture<Boolean> transferLeadership(String raftAddress) {
+        return group.transferLeadership(raftAddress);
     }
 }

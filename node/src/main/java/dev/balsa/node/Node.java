@@ -1,14 +1,14 @@
 package dev.balsa.node;
 
-import dev.balsa.node.backup.BackupDuty;
-import dev.balsa.node.balance.LoadSteward;
+import dev.balsa.node.backup.BackupScheduler;
+import dev.balsa.node.balance.LoadBalancer;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.FirstSlots;
-import dev.balsa.node.cluster.FoundedMap;
-import dev.balsa.node.cluster.LeaderSpread;
+import dev.balsa.node.cluster.InitialMap;
+import dev.balsa.node.cluster.LeaderBalancer;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.MemberAddresses;
 import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.command.Commands;
@@ -19,16 +19,16 @@ import dev.balsa.node.dump.SavePoints;
 import dev.balsa.node.export.SlotsUsed;
 import dev.balsa.node.feed.Feeds;
 import dev.balsa.node.files.DumpNote;
-import dev.balsa.node.lending.LoanSteward;
-import dev.balsa.node.mirror.Mirror;
-import dev.balsa.node.mirror.Moments;
-import dev.balsa.node.moving.GroupSteward;
+import dev.balsa.node.lending.TransactionRecovery;
+import dev.balsa.node.mirror.ConsistentCuts;
+import dev.balsa.node.mirror.PsyncServer;
+import dev.balsa.node.moving.ClusterAdminCommands;
+import dev.balsa.node.moving.GroupController;
 import dev.balsa.node.moving.Groups;
 import dev.balsa.node.moving.MigrationCommands;
-import dev.balsa.node.moving.NodeAnswers;
-import dev.balsa.node.moving.RedisOrders;
-import dev.balsa.node.moving.ReplicaSteward;
-import dev.balsa.node.moving.SlotMoves;
+import dev.balsa.node.moving.NodeStatusClient;
+import dev.balsa.node.moving.PlacementController;
+import dev.balsa.node.moving.SlotMigrations;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.observe.Administration;
@@ -49,7 +49,7 @@ import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.connection.SocketFile;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -92,13 +92,13 @@ final class Node implements AutoCloseable {
 
     private final NodeConfig config;
     private final NodeView.Identity identity;
-    private final FoundedMap founded;
+    private final InitialMap founded;
     private final Set<Integer> led = ConcurrentHashMap.newKeySet();
     private final EventLoopGroup loops;
     private final @Nullable HttpPort http;
     private final ExecutorService background;
     private final List<HostedGroup> groups = new CopyOnWriteArrayList<>();
-    private final Replicas replicas;
+    private final LocalReplicas replicas;
     private final Tls tls;
     private final Listeners listeners;
     private final CompletableFuture<Integer> stopped = new CompletableFuture<>();
@@ -110,15 +110,15 @@ final class Node implements AutoCloseable {
     private final DumpFile dump;
     private final NodeView view;
     private final NodeClusterView routes;
-    private final Mirror mirror;
-    private final BackupDuty backups;
+    private final PsyncServer psync;
+    private final BackupScheduler backups;
     private final Feeds feeds;
     private final Administration administration;
-    private final Front front;
+    private final Frontend frontend;
     private final ChannelLinks channelLinks;
-    private final NodeMembers members;
-    private final SlotMoves moves;
-    private final NodeAnswers others = new NodeAnswers(this::ask);
+    private final MembershipReconciler members;
+    private final SlotMigrations moves;
+    private final NodeStatusClient others = new NodeStatusClient(this::ask);
     private final KeyspaceNotifications notifications = new KeyspaceNotifications();
     private final GroupSettings groupSettings;
     private final LongSupplier stopSeconds;
@@ -133,11 +133,11 @@ final class Node implements AutoCloseable {
         DiskSync.createDirectories(config.dir());
         this.tls = Tls.start(config::value, config.tlsLinks());
         String nodeId = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
-        NodeLevel level = NodeLevel.of(config.dir());
+        ClusterVersion level = ClusterVersion.of(config.dir());
         ClusterMap map = StartMap.of(config, nodeId);
-        this.founded = FoundedMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
+        this.founded = InitialMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
         this.identity = new NodeView.Identity(nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map));
-        Replicas.verify(config.dir(), map, self(map, nodeId));
+        LocalReplicas.verify(config.dir(), map, self(map, nodeId));
         this.loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
         this.http = HttpPort.open(HttpConfig.of(config::value), tls, loops);
         this.background = Executors.newSingleThreadExecutor(
@@ -149,33 +149,34 @@ final class Node implements AutoCloseable {
         this.slowRequests = new SlowRequests(slowLog, latencyEvents, System::currentTimeMillis, this::client);
         ClusterMap.Node self = self(map, nodeId);
         this.dump = newDump(self);
-        this.view = new NodeView(identity, config, groups, dump, this::front, this::stop);
+        this.view = new NodeView(identity, config, groups, dump, this::frontend, this::stop);
         this.replicas = newReplicas(self);
         startGroups();
-        this.mirror = new Mirror(groups, config, settings, this::front,
-                new Moments.Others(nodeId, identity.leaders(), this::ask));
+        this.psync = new PsyncServer(groups, config, settings, this::frontend,
+                new ConsistentCuts.Others(nodeId, identity.leaders(), this::ask));
         this.feeds = new Feeds(groups, settings, () -> Placement.missing(identity.map(), nodeId));
-        this.backups = new BackupDuty(settings, mirror.origin(), this::keepsBackups, this::backupVacancy,
+        this.backups = new BackupScheduler(settings, psync.origin(), this::keepsBackups, this::backupVacancy,
                 config.dir());
         this.administration = new Administration(view, settings, slowLog, slowRequests, latencyEvents, this::ask,
                 moreCommands());
-        view.followers(mirror::followers);
+        view.followers(psync::followers);
         view.backups(backups);
         TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
         UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(this::linkSecret).withTls(clusterTls);
         this.routes = new NodeClusterView(identity, this::local, links, settings, loops.next());
         List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
-        this.front = newFront(commands);
+        this.frontend = newFrontend(commands);
         administration.start(loops.next());
-        NodeUsers.start(config, settings, front, groups);
-        front.members(peer -> MemberAddresses.contain(identity.map(), peer));
-        linkLogin = front.users().links();
-        this.channelLinks = new ChannelLinks(front.channels(), front.invalidations(), links, loops.next(), routes::others);
-        this.members = new NodeMembers(identity, groups, config.dir(), background,
-                new NodeMembers.Others(this::ask, () -> stop(false)));
-        this.moves = lookAfterGroups();
+        NodeUsers.start(config, settings, frontend, groups);
+        frontend.members(peer -> MemberAddresses.contain(identity.map(), peer));
+        linkLogin = frontend.users().links();
+        this.channelLinks =
+                new ChannelLinks(frontend.channels(), frontend.invalidations(), links, loops.next(), routes::others);
+        this.members = new MembershipReconciler(identity, groups, config.dir(), background,
+                new MembershipReconciler.Others(this::ask, () -> stop(false)));
+        this.moves = startControllers();
         saveByItself();
-        this.listeners = new Listeners(config.bind(), front, loops, tls);
+        this.listeners = new Listeners(config.bind(), frontend, loops, tls);
         serve(clusterTls);
     }
 
@@ -183,7 +184,7 @@ final class Node implements AutoCloseable {
         openPorts(clusterTls);
         settings.checkAllAreFollowed();
         if (http != null) {
-            http.serve(administration.figures(), front);
+            http.serve(administration.metrics(), frontend);
         }
         ClusterMap map = identity.map();
         LOG.info("Balsa {} serves: node {}, port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
@@ -202,9 +203,9 @@ final class Node implements AutoCloseable {
                 clusterTls == null ? null : clusterTls.accepting(Tls.Port.CLUSTER));
     }
 
-    private Replicas newReplicas(ClusterMap.Node self) {
-        return new Replicas(config, identity, founded, groupSettings, loops, openRaft(self),
-                new HostedGroup.Surroundings(groupSettings, slowRequests, background, this::leaderHeard, this::fail),
+    private LocalReplicas newReplicas(ClusterMap.Node self) {
+        return new LocalReplicas(config, identity, founded, groupSettings, loops, openRaft(self),
+                new HostedGroup.Surroundings(groupSettings, slowRequests, background, this::onLeader, this::fail),
                 groups);
     }
 
@@ -215,14 +216,15 @@ final class Node implements AutoCloseable {
                         .withSecret(config.clusterSecret(), this::admitsRaftPeer)
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
-        if (identity.level().isHeldBack()) {
-            LOG.warn("what is new in this version is not used: {}", NodeLevel.heldBack(identity.level().number()));
+        if (identity.level().isUnfinalized()) {
+            LOG.warn("what is new in this version is not used: {}",
+                    ClusterVersion.unfinalizedReason(identity.level().number()));
         }
         // The first version does not know the journal, and would not open the logs after a crash.
-        if (identity.level().number() > NodeLevel.FIRST) {
+        if (identity.level().number() > ClusterVersion.FIRST) {
             host.shareLog(config.dir());
         }
-        host.memberIds(Replicas.ids(identity.map()));
+        host.memberIds(LocalReplicas.ids(identity.map()));
         if (config.membersByName()) {
             host.requireOwnName(self.raftAddress());
         }
@@ -241,8 +243,9 @@ final class Node implements AutoCloseable {
                 : login.isSecretValid()) || MemberAddresses.contain(identity.map(), peer);
     }
 
-    private Front newFront(List<CommandSpec> commands) {
-        Front made = new Front(FrontDirectives.bind(settings, config), commands, routes, administration.backend());
+    private Frontend newFrontend(List<CommandSpec> commands) {
+        Frontend made =
+                new Frontend(FrontendDirectives.bind(settings, config), commands, routes, administration.backend());
         notifications.serve(made, administration.backend());
         settings.onChange("notify-keyspace-events", value -> {
             notifications.publish(value, made.channels());
@@ -285,7 +288,7 @@ final class Node implements AutoCloseable {
     /** A server alone takes over the data of a Redis that it finds at its first start. */
     private void takeOver(Staging data) throws IOException {
         for (HostedGroup group : groups) {
-            group.awaitLeading();
+            group.awaitLeadership();
         }
         try (data) {
             new FirstStart(groups, stopped::isDone).write(data);
@@ -303,13 +306,13 @@ final class Node implements AutoCloseable {
         });
         every(LOOK_MILLIS, "save points", () -> {
             if (Placement.hasAll(identity.map(), identity.nodeId())) {
-                dump.look(System.currentTimeMillis());
+                dump.tick(System.currentTimeMillis());
             }
         });
-        every(LOOK_MILLIS, "replication stream", mirror::tick);
-        every(LOOK_MILLIS, "backup scheduler", backups::look);
+        every(LOOK_MILLIS, "replication stream", psync::tick);
+        every(LOOK_MILLIS, "backup scheduler", backups::reconcile);
         every(EVICTION_MILLIS, "eviction", groupSettings::evictIfFull);
-        every(LOOK_MILLIS, "change feeds", feeds::look);
+        every(LOOK_MILLIS, "change feeds", feeds::reconcile);
     }
 
     private void every(int millis, String name, Runnable task) {
@@ -347,26 +350,26 @@ final class Node implements AutoCloseable {
     }
 
     /** Who leads them, who their members are, which slots they have. */
-    private SlotMoves lookAfterGroups() {
+    private SlotMigrations startControllers() {
         Groups all = allGroups();
-        SlotMoves slots = new SlotMoves(groups, all, settings.number("move-bytes-per-second-max"));
-        LoanSteward loans = new LoanSteward(groups, all);
-        every(LOANS_MILLIS, "transaction recovery", loans::look);
-        GroupSteward steward = new GroupSteward(groups, all, others);
-        LeaderSpread spread = new LeaderSpread(() -> groups.stream()
-                .map(group -> new LedGroup(group, identity, view::wishes)).toList(),
+        SlotMigrations slots = new SlotMigrations(groups, all, settings.number("move-bytes-per-second-max"));
+        TransactionRecovery transactions = new TransactionRecovery(groups, all);
+        every(LOANS_MILLIS, "transaction recovery", transactions::reconcile);
+        GroupController controller = new GroupController(groups, all, others);
+        LeaderBalancer spread = new LeaderBalancer(() -> groups.stream()
+                .map(group -> new LedGroup(group, identity, view::policy)).toList(),
                 settings.number("spread-leaders-after-millis"));
-        replicas.tell(new Replicas.Hearer() {
+        replicas.setListener(new LocalReplicas.Listener() {
             @Override
             public void comes(HostedGroup group) {
                 feeds.add(group);
-                mirror.groupAdded(group);
+                psync.groupAdded(group);
             }
 
             @Override
             public void goes(HostedGroup group) {
                 feeds.remove(group);
-                mirror.groupRemoved(group);
+                psync.groupRemoved(group);
             }
 
             @Override
@@ -374,18 +377,20 @@ final class Node implements AutoCloseable {
                 return routes.elsewhere().counts(group);
             }
         });
-        ReplicaSteward places = new ReplicaSteward(groups, all, others, settings.number("replace-dead-after-seconds"));
-        LoadSteward balance = new LoadSteward(groups.getFirst(), all, others, settings.number("balance-after-seconds"));
+        PlacementController places =
+                new PlacementController(groups, all, others, settings.number("replace-dead-after-seconds"));
+        LoadBalancer balance =
+                new LoadBalancer(groups.getFirst(), all, others, settings.number("balance-after-seconds"));
         view.movers(slots::doing, balance::next);
         every(LOOK_MILLIS, "cluster controllers", () -> {
-            spread.look(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-            members.look();
-            slots.look();
-            replicas.look();
-            steward.look();
-            places.look();
-            balance.look();
-            routes.elsewhere().look(groups.getFirst().cluster().groups().founding());
+            spread.reconcile(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            members.reconcile();
+            slots.reconcile();
+            replicas.reconcile();
+            controller.reconcile();
+            places.reconcile();
+            balance.reconcile();
+            routes.elsewhere().tick(groups.getFirst().cluster().groups().bootstrapping());
         });
         return slots;
     }
@@ -395,8 +400,8 @@ final class Node implements AutoCloseable {
         return id == 0 ? null : view.client(id);
     }
 
-    private Front front() {
-        return front;
+    private Frontend frontend() {
+        return frontend;
     }
 
     private CompletableFuture<byte[]> ask(String address, Args question) {
@@ -406,9 +411,9 @@ final class Node implements AutoCloseable {
     private List<AdminRow> moreCommands() {
         List<AdminRow> own = List.of(new AdminRow("balsa|at", this::at), feeds.row(),
                 new AdminRow("cluster|failover", this::failover), new AdminRow("cluster|forget", this::forget),
-                new AdminRow("cluster|meet", this::meet), LoadSteward.heatOf(groups));
+                new AdminRow("cluster|meet", this::meet), LoadBalancer.heatOf(groups));
         List<AdminRow> migrations = new MigrationCommands(view, groups.getFirst(), allGroups(), others).table();
-        return Stream.of(own, mirror.table(), migrations).flatMap(List::stream).toList();
+        return Stream.of(own, psync.table(), migrations).flatMap(List::stream).toList();
     }
 
     private void failover(AdminCall call) {
@@ -420,7 +425,7 @@ final class Node implements AutoCloseable {
     }
 
     private void meet(AdminCall call) {
-        new Meeting(view, groups, this::ask, address -> {
+        new ClusterMeet(view, groups, this::ask, address -> {
             joins = address;
             stop(false);
         }).run(call);
@@ -431,21 +436,21 @@ final class Node implements AutoCloseable {
         return joins;
     }
 
-    private RedisOrders redisOrders() {
-        return new RedisOrders(view, groups.getFirst(), allGroups(), this::ask);
+    private ClusterAdminCommands redisOrders() {
+        return new ClusterAdminCommands(view, groups.getFirst(), allGroups(), this::ask);
     }
 
     private void at(AdminCall call) {
         call.later();
-        routes.at(call.request(), call.args().copy(), front.commands());
+        routes.at(call.request(), call.args().copy(), frontend.commands());
     }
 
     private @Nullable Backend local(int group) {
         return feeds.group(group);
     }
 
-    private void leaderHeard(int group, long term, String raftAddress) {
-        identity.leaders().heard(group, term, raftAddress.isEmpty() ? null : raftAddress);
+    private void onLeader(int group, long term, String raftAddress) {
+        identity.leaders().onLeader(group, term, raftAddress.isEmpty() ? null : raftAddress);
         if (!raftAddress.isEmpty() && identity.map().group(group) != null && led.add(group)
                 && led.size() == identity.map().groups().size()) {
             background.execute(this::keepMap);
@@ -484,7 +489,8 @@ final class Node implements AutoCloseable {
 
     private void leave(long millis) {
         try {
-            new Departure(groups, () -> view.transferAll(null), front.clients(), listeners::close, millis).run();
+            new GracefulShutdown(groups, () -> view.transferAll(null), frontend.clients(), listeners::close, millis)
+                    .run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

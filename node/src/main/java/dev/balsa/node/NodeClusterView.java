@@ -31,7 +31,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     private final IntFunction<@Nullable Backend> local;
     private final Upstreams upstreams;
     private final AtNodes atNodes;
-    private final GroupsElsewhere elsewhere;
+    private final RemoteGroups elsewhere;
     private final Map<Integer, Backend> remote = new ConcurrentHashMap<>();
 
     /**
@@ -47,7 +47,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         upstreams.follow(settings);
         this.atNodes = new AtNodes(upstreams);
         this.elsewhere =
-                new GroupsElsewhere(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
+                new RemoteGroups(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
     }
 
     @Override
@@ -62,7 +62,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
 
     @Override
     public boolean passesOn(int slot) {
-        SlotMap told = leaders.owners().told();
+        SlotMap told = leaders.owners().published();
         SlotMap actual = leaders.owners().actual();
         return told != actual && told.groupOf(slot) != actual.groupOf(slot) && leadsHere(told.groupOf(slot));
     }
@@ -103,7 +103,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     }
 
     /** Who leads the groups that have no replica here. Replicas hear of a new leader first. */
-    GroupsElsewhere elsewhere() {
+    RemoteGroups elsewhere() {
         return elsewhere;
     }
 

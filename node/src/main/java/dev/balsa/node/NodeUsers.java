@@ -11,7 +11,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,18 +37,19 @@ final class NodeUsers {
     private NodeUsers() {}
 
     /** Comes before the ports open. @throws ConfigFile.ConfigException if the configured users are no good */
-    static void start(NodeConfig config, Settings settings, Front front, List<HostedGroup> groups) throws IOException {
-        Users users = front.users();
+    static void start(NodeConfig config, Settings settings, Frontend frontend, List<HostedGroup> groups)
+            throws IOException {
+        Users users = frontend.users();
         settings.onChange("acl-pubsub-default", value -> {
             users.newUsersHaveAllChannels(value.equals("allchannels"));
             return null;
         });
         settings.onChange("acllog-max-len", value -> {
-            front.aclLog().lengthMax(Kind.toInt(value));
+            frontend.aclLog().lengthMax(Kind.toInt(value));
             return null;
         });
         users.links().secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
-        configure(config, front);
+        configure(config, frontend);
         if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
             LOG.warn("requirepass has no effect, and clients need no password: the aclfile or a user line defines the"
                     + " default user without one. Give that user a password there");
@@ -103,7 +104,7 @@ final class NodeUsers {
                 .toList();
     }
 
-    private static void configure(NodeConfig config, Front front) throws IOException {
+    private static void configure(NodeConfig config, Frontend frontend) throws IOException {
         if (!config.aclFile().isEmpty() && !config.users().isEmpty()) {
             throw config.users().getFirst().error("users are defined here and in the aclfile "
                     + config.aclFile() + ": one place is enough");
@@ -113,17 +114,17 @@ final class NodeUsers {
             throw new ConfigFile.ConfigException("users need cluster-secret, the same on every node");
         }
         for (ConfigFile.Directive line : config.users()) {
-            String problem = front.users().configure(line.values().stream().map(ConfigText::latin).toList());
+            String problem = frontend.users().configure(line.values().stream().map(ConfigText::latin).toList());
             if (problem != null) {
                 throw line.error(problem);
             }
         }
         if (!config.aclFile().isEmpty()) {
-            Users read = UserFile.read(Path.of(config.aclFile()), front.commandIndex(),
-                    front.users().newUsersHaveAllChannels());
+            Users read = UserFile.read(Path.of(config.aclFile()), frontend.commandIndex(),
+                    frontend.users().newUsersHaveAllChannels());
             for (String line : UserFile.lines(read.definition())) {
                 List<String> words = List.of(line.split(" ", -1));
-                String problem = front.users().configure(words.subList(1, words.size()));
+                String problem = frontend.users().configure(words.subList(1, words.size()));
                 if (problem != null) {
                     throw new ConfigFile.ConfigException(config.aclFile() + ": " + problem);
                 }

@@ -1,16 +1,16 @@
 package dev.balsa.node;
 
-import dev.balsa.node.backup.BackupDuty;
-import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.backup.BackupScheduler;
+import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.census.KeyCounts;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.LeaderTable;
-import dev.balsa.node.cluster.NodeLevel;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.node.observe.GroupState;
 import dev.balsa.node.observe.NodeState;
 import dev.balsa.node.replication.GroupLoad;
@@ -18,7 +18,7 @@ import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,39 +33,39 @@ final class NodeView implements NodeState {
     private final Identity identity;
     private final List<HostedGroup> groups;
     private final DumpFile dump;
-    private final Supplier<Front> front;
+    private final Supplier<Frontend> frontend;
     private final Consumer<Boolean> shutdown;
     private final long startMillis = System.currentTimeMillis();
     private volatile Supplier<List<String>> followers = List::of;
-    private volatile @Nullable BackupDuty backups;
+    private volatile @Nullable BackupScheduler backups;
     private volatile Supplier<List<String>> moves = List::of;
     private volatile Supplier<String> balance = () -> "";
 
     /** @param shutdown ends the process; true: without handing over leadership first */
-    NodeView(Identity identity, NodeConfig config, List<HostedGroup> groups, DumpFile dump, Supplier<Front> front,
+    NodeView(Identity identity, NodeConfig config, List<HostedGroup> groups, DumpFile dump, Supplier<Frontend> frontend,
             Consumer<Boolean> shutdown) {
         this.config = config;
         this.identity = identity;
         this.groups = groups;
         this.dump = dump;
-        this.front = front;
+        this.frontend = frontend;
         this.shutdown = shutdown;
     }
 
     /** Who keeps backups. */
-    void backups(BackupDuty duty) {
+    void backups(BackupScheduler duty) {
         backups = duty;
     }
 
     @Override
-    public Keeper.Figures backups() {
-        BackupDuty duty = backups;
-        return duty == null ? Keeper.Figures.NONE : duty.figures();
+    public ContinuousBackup.Stats backups() {
+        BackupScheduler duty = backups;
+        return duty == null ? ContinuousBackup.Stats.NONE : duty.stats();
     }
 
     @Override
     public boolean backUp() {
-        BackupDuty duty = backups;
+        BackupScheduler duty = backups;
         return duty != null && duty.copyNow();
     }
 
@@ -96,7 +96,7 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public NodeLevel level() {
+    public ClusterVersion level() {
         return identity.level();
     }
 
@@ -112,7 +112,7 @@ final class NodeView implements NodeState {
     }
 
     /** Who this node is, and among whom. */
-    record Identity(String nodeId, LeaderTable leaders, NodeLevel level, FirstSlots firstSlots) {
+    record Identity(String nodeId, LeaderTable leaders, ClusterVersion level, FirstSlots firstSlots) {
         ClusterMap map() {
             return leaders.map();
         }
@@ -134,8 +134,8 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public int groupsWished() {
-        return groups.getFirst().cluster().groups().wished();
+    public int desiredGroups() {
+        return groups.getFirst().cluster().groups().desired();
     }
 
     @Override
@@ -147,8 +147,8 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public Wishes wishes() {
-        return groups.getFirst().cluster().groups().wishes();
+    public PlacementPolicy policy() {
+        return groups.getFirst().cluster().groups().policy();
     }
 
     @Override
@@ -162,8 +162,8 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public Front front() {
-        return front.get();
+    public Frontend frontend() {
+        return frontend.get();
     }
 
     @Override
@@ -189,7 +189,7 @@ final class NodeView implements NodeState {
         int id = group.spec().id();
         return new GroupState(Objects.requireNonNullElse(map().group(id), group.spec()),
                 leaders().leader(id), leaders().leaderChanges(id), group.raft().status(),
-                group.figures(), group.saved().view(), group.times());
+                group.stats(), group.saved().view(), group.times());
     }
 
     @Override
@@ -242,7 +242,7 @@ final class NodeView implements NodeState {
                 peer = peer != null || toNodeId != null ? peer : group.successor(_ -> true);
                 transfers.add(peer == null
                         ? CompletableFuture.completedFuture(false)
-                        : group.handOver(peer));
+                        : group.transferLeadership(peer));
             }
         }
         return CompletableFuture.allOf(transfers.toArray(CompletableFuture[]::new))
@@ -251,7 +251,7 @@ final class NodeView implements NodeState {
 
     private boolean mayLead(String raftAddress) {
         ClusterMap.Node node = leaders().nodeAt(raftAddress);
-        return node == null || !wishes().drained().contains(node.id());
+        return node == null || !policy().drained().contains(node.id());
     }
 
     private boolean isAt(String raftAddress, String id) {
@@ -311,17 +311,17 @@ final class NodeView implements NodeState {
 
     @Override
     public Definition users() {
-        return front.get().users().definition();
+        return frontend.get().users().definition();
     }
 
     @Override
     public void resetCounts() {
         groups.forEach(HostedGroup::resetCounts);
-        front.get().stats().reset();
+        frontend.get().stats().reset();
     }
 
     @Override
     public @Nullable Client client(long clientId) {
-        return front.get().clients().describe(clientId, Client::new);
+        return frontend.get().clients().describe(clientId, Client::new);
     }
 }

@@ -2,11 +2,11 @@ package dev.balsa.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cluster.LeadNews;
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.Args;
@@ -38,9 +38,9 @@ import org.junit.jupiter.api.Test;
 class HundredNodesTest {
     private static final int NODES = 100;
     private static final int GROUPS = 1_000;
-    private static final Wishes.Spread THREE = new Wishes.Spread(3, "");
+    private static final PlacementPolicy.Spread THREE = new PlacementPolicy.Spread(3, "");
     private static final int BYTES_PER_MILLI = 125_000;
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final Random random = new Random(Seed.of(HundredNodesTest.class));
     private final EmbeddedChannel network = new EmbeddedChannel();
@@ -53,13 +53,13 @@ class HundredNodesTest {
     private final class Member {
         final ClusterMap.Node node;
         final LeaderTable leaders;
-        final GroupsElsewhere elsewhere;
+        final RemoteGroups elsewhere;
         final int phase = random.nextInt(1_000);
 
         Member(ClusterMap.Node node, byte[] map) {
             this.node = node;
             leaders = new LeaderTable(ClusterMapCodec.decode(map));
-            elsewhere = new GroupsElsewhere(node.id(), leaders, HundredNodesTest.this::ask, network.eventLoop());
+            elsewhere = new RemoteGroups(node.id(), leaders, HundredNodesTest.this::ask, network.eventLoop());
         }
     }
 
@@ -68,7 +68,7 @@ class HundredNodesTest {
         later(1, () -> {
             Member asked = Objects.requireNonNull(members.get(address));
             RespWriter reply = new RespWriter(256);
-            LeadNews.answer(question, asked.leaders, asked.node.id(), reply);
+            LeaderUpdates.answer(question, asked.leaders, asked.node.id(), reply);
             messages += 2;
             bytes += question.end() - question.start() + reply.length();
             later(1, () -> answer.complete(reply.copy()));
@@ -84,10 +84,10 @@ class HundredNodesTest {
     private long until(int step, BooleanSupplier done) {
         long began = nowMillis;
         while (!done.getAsBoolean()) {
-            assertThat(nowMillis - began).isLessThan(PATIENCE_MILLIS);
+            assertThat(nowMillis - began).isLessThan(TIMEOUT_MILLIS);
             for (int i = 0; i < step; i++) {
                 nowMillis++;
-                all.stream().filter(one -> nowMillis % 1_000 == one.phase).forEach(one -> one.elsewhere.look(Map.of()));
+                all.stream().filter(one -> nowMillis % 1_000 == one.phase).forEach(one -> one.elsewhere.tick(Map.of()));
                 network.advanceTimeBy(1, TimeUnit.MILLISECONDS);
                 network.runScheduledPendingTasks();
             }
@@ -135,8 +135,9 @@ class HundredNodesTest {
         all.forEach(one -> members.put(one.node.clusterAddress(), one));
         for (ClusterMap.Group group : map.groups()) {
             String leader =
-                    Objects.requireNonNull(map.node(PreferredLeaders.of(map, group, Wishes.NONE))).raftAddress();
-            replicas(group).forEach(one -> one.leaders.heard(group.id(), 1, leader));
+                    Objects.requireNonNull(map.node(PreferredLeaders.of(map, group, PlacementPolicy.NONE)))
+                            .raftAddress();
+            replicas(group).forEach(one -> one.leaders.onLeader(group.id(), 1, leader));
         }
         long known = until(100, () -> all.stream()
                 .allMatch(one -> IntStream.range(0, GROUPS).allMatch(group -> one.leaders.leader(group) != null)));
@@ -167,7 +168,7 @@ class HundredNodesTest {
         ClusterMap.Node old = Objects.requireNonNull(replicas.getFirst().leaders.leader(group.id()));
         ClusterMap.Node next = replicas.stream().map(one -> one.node).filter(node -> !node.equals(old))
                 .findFirst().orElseThrow();
-        replicas.forEach(one -> one.leaders.heard(group.id(), 2, next.raftAddress()));
+        replicas.forEach(one -> one.leaders.onLeader(group.id(), 2, next.raftAddress()));
         Member asking = all.stream().filter(one -> !replicas.contains(one)).findFirst().orElseThrow();
         asking.elsewhere.wanted(group.id(), old.clusterAddress());
         long one = until(1, () -> next.equals(asking.leaders.leader(group.id())));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.cli.LocalNode;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.files.ReleasedDirectory;
 import dev.balsa.proto.log.EntryHeader;
 import dev.balsa.raft.segment.LogRecord;
@@ -81,7 +81,8 @@ class LevelTest {
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
         node.stop();
         Files.writeString(directory.resolve("level"), "4\r\n");
-        assertThatThrownBy(() -> NodeLevel.of(directory)).hasMessageContaining("start the version that has raised it");
+        assertThatThrownBy(() -> ClusterVersion.of(directory))
+                .hasMessageContaining("start the version that has raised it");
     }
 
     private LocalNode startAndWrite() throws IOException {

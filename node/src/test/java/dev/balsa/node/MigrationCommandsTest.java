@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The words of Redis 8.4 and Valkey 9 move slots. One node leads two groups, so the smaller one gets them. */
 @Integration
 class MigrationCommandsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -35,7 +35,7 @@ class MigrationCommandsTest {
         client = RawClient.connect(clusterPort);
         client.socket().setSoTimeout(60_000);
         // In the slots 15495 and 3300.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> client.call("SET a 1").equals("+OK") && client.call("SET b 2").equals("+OK"));
         self = client.call("CLUSTER MYID").substring("$40 ".length());
     }
@@ -49,14 +49,14 @@ class MigrationCommandsTest {
     @Test
     void slots_go_there_in_the_words_of_redis_and_back_in_those_of_valkey() throws IOException {
         String id = client.call("CLUSTER MIGRATION IMPORT 15000 15499 15500 16383").substring("$40 ".length());
-        await().atMost(PATIENCE).until(() -> client.call("CLUSTER MIGRATION STATUS ID " + id).contains("completed"));
+        await().atMost(TIMEOUT).until(() -> client.call("CLUSTER MIGRATION STATUS ID " + id).contains("completed"));
         assertThat(client.call("CLUSTER SLOTS")).contains(":8192 :14999", ":15000 :16383");
         assertThat(client.call("BALSA GROUP 0 DBSIZE")).isEqualTo(":2");
         assertThat(client.call("CLUSTER MIGRATION STATUS")).startsWith("*1 *20 $2 id $40 " + id)
                 .contains("slots $11 15000-16383", "dest $40 " + self, "operation $6 import");
 
         assertThat(client.call("CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE " + self)).isEqualTo("+OK");
-        await().atMost(PATIENCE).until(() -> !client.call("CLUSTER GETSLOTMIGRATIONS").contains("replicating"));
+        await().atMost(TIMEOUT).until(() -> !client.call("CLUSTER GETSLOTMIGRATIONS").contains("replicating"));
         assertThat(client.call("CLUSTER GETSLOTMIGRATIONS"))
                 .matches("\\*2 .*3300-3300.*success.*15000-16383.*success.*");
         assertThat(client.call("BALSA GROUP 1 DBSIZE")).isEqualTo(":1");

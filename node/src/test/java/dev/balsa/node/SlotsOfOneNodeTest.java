@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Slots move between the two groups of a node. The keys a, b and c are in the slots 15495, 3300 and 7365. */
 @Integration
 class SlotsOfOneNodeTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** Some milliseconds of a core in the slot of its key. */
     private static final String WORK = "local n = 0 for i = 1, 3e5 do n = n + i % 7 end return 1";
 
@@ -40,7 +40,7 @@ class SlotsOfOneNodeTest {
         node = LocalNode.start(directory, options);
         client = RawClient.connect(node.port());
         client.socket().setSoTimeout(60_000);
-        await().atMost(PATIENCE).until(() -> client.call("DBSIZE").startsWith(":"));
+        await().atMost(TIMEOUT).until(() -> client.call("DBSIZE").startsWith(":"));
     }
 
     @AfterEach
@@ -63,7 +63,7 @@ class SlotsOfOneNodeTest {
         assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are on their way");
         assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are on their way");
         // As after a kill: a node that is stopped writes snapshots.
-        await().atMost(PATIENCE).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
+        await().atMost(TIMEOUT).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
                 Files.copy(file, killed.resolve("data").resolve(directory.relativize(file)));
@@ -102,10 +102,10 @@ class SlotsOfOneNodeTest {
         assertThat(client.reply()).isEqualTo("$-1");
         assertThat(client.call("CONFIG SET move-bytes-per-second-max 300kb")).isEqualTo("+OK");
         assertThat(tool("cluster", "move", "3300", "--to", "1")).contains("1 slots are on their way");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> tool("status").contains("moving: group 0: 1 slots are on their way to group 1"));
         int changes = 0;
-        long until = System.nanoTime() + PATIENCE.toNanos();
+        long until = System.nanoTime() + TIMEOUT.toNanos();
         while (client.call("BALSA STATUS").contains("on their way") && System.nanoTime() < until) {
             assertThat(client.call("SPOP b")).startsWith("$");
             assertThat(client.call("SADD b new:" + changes + " also:" + changes++)).isEqualTo(":2");
@@ -125,7 +125,7 @@ class SlotsOfOneNodeTest {
 
     /** Keeps the first group as busy as the machine lets it be, until the balance says one of these. */
     private void workUntil(List<String> keys, String... said) throws IOException {
-        long until = System.nanoTime() + PATIENCE.toNanos();
+        long until = System.nanoTime() + TIMEOUT.toNanos();
         String status = "";
         while (List.of(said).stream().noneMatch(status::contains)) {
             assertThat(System.nanoTime()).as(status).isLessThan(until);

@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 /**
  * Where {@code balsa up} listens: everything follows from the front's port.
  *
- * @param front the one that is given to it
+ * @param frontend the one that is given to it
  */
-public record UpPorts(int front) {
+public record UpPorts(int frontend) {
     public static final int NODES = 3;
 
     private static final int CLUSTER_DISTANCE = 100;
@@ -22,20 +22,20 @@ public record UpPorts(int front) {
 
     /** Of node {@code i}, from 1 on, for plain clients. */
     public int plain(int i) {
-        return front + i;
+        return frontend + i;
     }
 
     public int cluster(int i) {
-        return front + CLUSTER_DISTANCE + i;
+        return frontend + CLUSTER_DISTANCE + i;
     }
 
     public int raft(int i) {
-        return front + RAFT_DISTANCE + i;
+        return frontend + RAFT_DISTANCE + i;
     }
 
     /** All of them. */
     public Set<Integer> all() {
-        Set<Integer> all = new TreeSet<>(Set.of(front));
+        Set<Integer> all = new TreeSet<>(Set.of(frontend));
         IntStream.rangeClosed(1, NODES).forEach(i -> all.addAll(Set.of(plain(i), cluster(i), raft(i))));
         return all;
     }

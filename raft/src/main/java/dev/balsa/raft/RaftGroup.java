@@ -67,10 +67,10 @@ public interface RaftGroup extends AutoCloseable {
      * Which members the group is to have: their ids by their addresses; empty: they stay as they are. Told to every
      * replica, {@link #changeMembers} does it.
      */
-    default void wish(Map<String, String> idsByAddress) {}
+    default void setDesiredMembers(Map<String, String> idsByAddress) {}
 
     /** Whether {@link #changeMembers} would have nothing to do. */
-    default boolean hasWishedMembers() {
+    default boolean hasDesiredMembers() {
         return true;
     }
 

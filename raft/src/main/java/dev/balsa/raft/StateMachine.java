@@ -5,9 +5,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group replicates into. All methods but {@link #failed} and {@link #hasRoom} are called one after the other, on
- * whatever thread has learned that there is something to apply; none may throw. {@code apply} may wait briefly when the
- * receiver is behind (that is the back-pressure of a replay), but not after {@code hasRoom} has said yes.
+ * What a group replicates into. All methods but {@link #failed} and {@link #hasCapacity} are called one after the
+ * other, on whatever thread has learned that there is something to apply; none may throw. {@code apply} may wait
+ * briefly when the receiver is behind (that is the back-pressure of a replay), but not after {@code hasRoom} has said
+ * yes.
  */
 public interface StateMachine {
     /**
@@ -24,7 +25,7 @@ public interface StateMachine {
      * Whether {@link #apply} takes so many entries of so many bytes in all without waiting. If not, a thread that may
      * wait calls it.
      */
-    default boolean hasRoom(int entries, long bytes) {
+    default boolean hasCapacity(int entries, long bytes) {
         return true;
     }
 

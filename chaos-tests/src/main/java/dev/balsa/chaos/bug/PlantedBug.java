@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   lost-ack       Pending: an unknown outcome is answered like a success
  *   double-apply   BatchRefusal, NodeLink: an unknown outcome is taken for "not executed", so the front sends it again
  *   forgets-void   Loans: a command runs although its keys were given back
- *   passes-loans   HeldBack, CommandSlots: nobody waits for keys that are lent
- *   returns-early  BorrowedKeys: the keys are given back before the command has run
+ *   passes-loans   SlotLockQueue, CommandSlots: nobody waits for keys that are lent
+ *   returns-early  CrossGroupTransaction: the keys are given back before the command has run
  *   resumes-blind  Senders: a new leader says that no write of a lost link has run
  *   drops-changes  GroupEffects: writes are missing in the change stream
  * </pre>
@@ -121,14 +121,15 @@ public final class PlantedBug {
             case "double-apply dev/balsa/node/replication/BatchRefusal",
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
-            case "forgets-void dev/balsa/node/engine/shared/Loans" -> always("maySettle", 1);
-            case "passes-loans dev/balsa/node/held/HeldBack" -> always("mustWait", 0);
-            case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lent", -1);
-            case "returns-early dev/balsa/proxy/route/BorrowedKeys" -> first("settle", code -> code.aload(0)
-                    .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "giveBack",
+            case "forgets-void dev/balsa/node/engine/shared/TransactionTable" -> always("mayCommit", 1);
+            case "passes-loans dev/balsa/node/held/SlotLockQueue" -> always("mustWait", 0);
+            case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
+            case "returns-early dev/balsa/proxy/route/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
+                    .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "release",
                             MethodTypeDesc.ofDescriptor("([B)V")));
-            case "resumes-blind dev/balsa/node/engine/shared/Senders$Generation" -> first("tell", CodeBuilder::return_);
-            case "drops-changes dev/balsa/node/mirror/GroupEffects" -> always("takes", 0);
+            case "resumes-blind dev/balsa/node/engine/shared/SessionTable$Generation" ->
+                    first("replay", CodeBuilder::return_);
+            case "drops-changes dev/balsa/node/mirror/GroupEffects" -> always("accepts", 0);
             default -> null;
         };
     }

@@ -18,27 +18,27 @@ public final class Tripwire {
     public static final String DIRECTORY = "balsa.chaos.tripwires";
     /** Before the id of the process that stands still. */
     public static final String HIT = "hit-";
-    private static final String FRONT = "dev/balsa/proxy/route/BorrowedKeys";
-    private static final String GROUP = "dev/balsa/node/command/server/LoanCommands";
+    private static final String FRONTEND = "dev/balsa/proxy/route/CrossGroupTransaction";
+    private static final String GROUP = "dev/balsa/node/command/server/TwoPhaseCommitCommands";
     private static final String MOVING = "dev/balsa/node/moving/";
 
     /** Where a process can be stopped: at the beginning of a method. */
     public enum Step {
-        LENDER_AT_LEND(GROUP, "lend"),
-        FRONT_BEFORE_SETTLE(FRONT, "settle"),
-        HOME_AT_SETTLE(GROUP, "settle"),
-        FRONT_BEFORE_RETURN(FRONT, "done"),
-        LENDER_AT_RETURN(GROUP, "giveBack"),
-        BEFORE_TAKE(MOVING + "SlotStep", "begin"),
-        BEFORE_PUT(MOVING + "SlotStep", "copy"),
-        BEFORE_CHANGES(MOVING + "SlotStep", "catchUp"),
-        BEFORE_FENCE(MOVING + "SlotStep", "fence"),
-        BEFORE_OWN(MOVING + "SlotStep", "handOver"),
-        BEFORE_GIVEN(MOVING + "SlotSender", "end"),
+        LENDER_AT_LEND(GROUP, "prepare"),
+        FRONT_BEFORE_SETTLE(FRONTEND, "commit"),
+        HOME_AT_SETTLE(GROUP, "commit"),
+        FRONT_BEFORE_RETURN(FRONTEND, "done"),
+        LENDER_AT_RETURN(GROUP, "release"),
+        BEFORE_TAKE(MOVING + "MigrationAttempt", "begin"),
+        BEFORE_PUT(MOVING + "MigrationAttempt", "copy"),
+        BEFORE_CHANGES(MOVING + "MigrationAttempt", "catchUp"),
+        BEFORE_FENCE(MOVING + "MigrationAttempt", "fence"),
+        BEFORE_OWN(MOVING + "MigrationAttempt", "transferOwnership"),
+        BEFORE_GIVEN(MOVING + "SlotMigration", "end"),
         BEFORE_MAP(MOVING + "Groups", "follow");
 
         /** Those of a command over several groups. */
-        public static final List<Step> OF_LOANS = List.copyOf(EnumSet.range(LENDER_AT_LEND, LENDER_AT_RETURN));
+        public static final List<Step> OF_TRANSACTIONS = List.copyOf(EnumSet.range(LENDER_AT_LEND, LENDER_AT_RETURN));
         /** Those of slots that move. */
         public static final List<Step> OF_MOVES = List.copyOf(EnumSet.range(BEFORE_TAKE, BEFORE_MAP));
 

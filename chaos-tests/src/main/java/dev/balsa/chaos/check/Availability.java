@@ -23,11 +23,11 @@ public record Availability(long recoveryMaxMillis) implements Checker {
      * @param recoveryMillis from the last fault's end to the end of the last operation that did not succeed; -1 = no
      *     fault, or nothing failed after it
      */
-    public record Figures(double share, long longestGapMillis, long recoveryMillis, int ok, int failed, int unknown) {}
+    public record Stats(double share, long longestGapMillis, long recoveryMillis, int ok, int failed, int unknown) {}
 
     @Override
     public Verdict check(History history) {
-        Figures figures = figures(history);
+        Stats figures = stats(history);
         String summary = String.format(Locale.ROOT, "%d ok, %d failed, %d unknown; available %.1f %% of the time, "
                 + "longest gap %d ms, recovered %s", figures.ok, figures.failed, figures.unknown, figures.share * 100,
                 figures.longestGapMillis, figures.recoveryMillis < 0 ? "at once" : "in " + figures.recoveryMillis
@@ -46,7 +46,7 @@ public record Availability(long recoveryMaxMillis) implements Checker {
         return trouble.subList(Math.max(0, trouble.size() - 3), trouble.size());
     }
 
-    public static Figures figures(History history) {
+    public static Stats stats(History history) {
         List<Long> successes = new ArrayList<>();
         long lastFault = -1;
         long lastTrouble = -1;
@@ -73,7 +73,7 @@ public record Availability(long recoveryMaxMillis) implements Checker {
             }
         }
         long end = history.ops().isEmpty() ? 0 : history.ops().getLast().nanos();
-        return new Figures(share(successes, end), longestGap(successes, end) / 1_000_000,
+        return new Stats(share(successes, end), longestGap(successes, end) / 1_000_000,
                 lastFault < 0 || lastTrouble < 0 ? -1 : (lastTrouble - lastFault) / 1_000_000, successes.size(),
                 failed, unknown);
     }

@@ -246,18 +246,18 @@ public final class ListAppend implements Checker {
 
     /** From each transaction to those that began after its end, without what follows from others. */
     private void dependOnTime(Dependencies graph) {
-        record Moment(long index, int transaction, boolean begin) {}
-        List<Moment> moments = new ArrayList<>();
+        record Endpoint(long index, int transaction, boolean begin) {}
+        List<Endpoint> cuts = new ArrayList<>();
         for (int i = 0; i < transactions.size(); i++) {
-            moments.add(new Moment(transactions.get(i).startIndex(), i, true));
+            cuts.add(new Endpoint(transactions.get(i).startIndex(), i, true));
             if (transactions.get(i).ok()) {
-                moments.add(new Moment(transactions.get(i).endIndex(), i, false));
+                cuts.add(new Endpoint(transactions.get(i).endIndex(), i, false));
             }
         }
-        moments.sort(Comparator.comparingLong(Moment::index));
+        cuts.sort(Comparator.comparingLong(Endpoint::index));
         Set<Integer> frontier = new HashSet<>();
         Map<Integer, Set<Integer>> before = new HashMap<>();
-        for (Moment moment : moments) {
+        for (Endpoint moment : cuts) {
             if (moment.begin) {
                 before.put(moment.transaction, Set.copyOf(frontier));
                 for (int earlier : frontier) {

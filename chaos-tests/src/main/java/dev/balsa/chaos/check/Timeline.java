@@ -22,18 +22,18 @@ public final class Timeline {
 
     /** An element to put into a page. */
     public static String svg(List<Pair> ops) {
-        TreeSet<Long> moments = new TreeSet<>();
+        TreeSet<Long> cuts = new TreeSet<>();
         TreeMap<Integer, Integer> rows = new TreeMap<>();
         for (Pair op : ops) {
-            moments.add(op.startIndex());
-            moments.add(op.endIndex());
+            cuts.add(op.startIndex());
+            cuts.add(op.endIndex());
             rows.putIfAbsent(op.invoke().process(), 0);
         }
         int row = 0;
         for (var process : rows.entrySet()) {
             process.setValue(row++);
         }
-        List<Long> places = new ArrayList<>(moments);
+        List<Long> places = new ArrayList<>(cuts);
         int width = LEFT + STEP * Math.max(1, places.size()) + 20;
         int height = ROW * Math.max(1, rows.size()) + 10;
         StringBuilder svg = new StringBuilder(String.format(Locale.ROOT,

@@ -13,7 +13,7 @@ public interface Bulk {
 
     /** Takes a value while it comes. */
     @FunctionalInterface
-    interface Taker {
+    interface ChunkConsumer {
         /** Reads exactly so many bytes. */
         void take(InputStream in, int length) throws IOException;
     }

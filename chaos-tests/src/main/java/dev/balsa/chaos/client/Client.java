@@ -58,7 +58,7 @@ public final class Client implements AutoCloseable {
     /** A command that changes nothing by itself. */
     public Value read(String... command) throws IOException, Refused {
         send(command);
-        return told(reply());
+        return checked(reply());
     }
 
     /** A command that may change data, and may have done so if no answer comes. */
@@ -67,7 +67,7 @@ public final class Client implements AutoCloseable {
         send(command);
         Value reply = reply();
         unsure = false;
-        return told(reply);
+        return checked(reply);
     }
 
     /** As {@link #write}, with one more argument. */
@@ -83,17 +83,17 @@ public final class Client implements AutoCloseable {
         out.flush();
         Value reply = reply();
         unsure = false;
-        return told(reply);
+        return checked(reply);
     }
 
     /** As {@link #read}; the values of the reply are taken one by one, null is none. */
-    public void read(Bulk.Taker taker, String... command) throws IOException, Refused {
+    public void read(Bulk.ChunkConsumer taker, String... command) throws IOException, Refused {
         send(command);
         in.mark(1);
         int type = in.read();
         in.reset();
         if (type != '$' && type != '*') {
-            told(reply());
+            checked(reply());
             return;
         }
         int count = type == '*' ? Integer.parseInt(wire.line().substring(1)) : 1;
@@ -125,7 +125,7 @@ public final class Client implements AutoCloseable {
     /** The texts of the messages that come within so many milliseconds, in their order. */
     public List<String> messages(int millis) throws IOException {
         List<String> texts = new ArrayList<>();
-        int patience = wire.socket().getSoTimeout();
+        int timeout = wire.socket().getSoTimeout();
         long until = System.nanoTime() + millis * 1_000_000L;
         try {
             for (long left = millis; left > 0; left = (until - System.nanoTime()) / 1_000_000) {
@@ -134,11 +134,11 @@ public final class Client implements AutoCloseable {
                     break;
                 }
                 // The rest of what has begun is on its way.
-                wire.socket().setSoTimeout(patience);
+                wire.socket().setSoTimeout(timeout);
                 texts.add(reply().asList().getLast().asText());
             }
         } finally {
-            wire.socket().setSoTimeout(patience);
+            wire.socket().setSoTimeout(timeout);
         }
         return texts;
     }
@@ -156,7 +156,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private static Value told(Value reply) throws Refused {
+    private static Value checked(Value reply) throws Refused {
         if (reply instanceof Value.Text(String text) && text.startsWith("\0-")) {
             throw new Refused(text.substring(2));
         }

@@ -27,7 +27,7 @@ public record ControlScript(Path program, int nodes) implements Network {
     }
 
     /** @throws IOException with what it printed, if its status is not 0 */
-    void tell(String... words) throws IOException {
+    void invoke(String... words) throws IOException {
         Shell.run(command(words));
     }
 
@@ -37,21 +37,21 @@ public record ControlScript(Path program, int nodes) implements Network {
 
     @Override
     public void cut(int from, int to) throws IOException {
-        tell("cut", Integer.toString(from), Integer.toString(to));
+        invoke("cut", Integer.toString(from), Integer.toString(to));
     }
 
     @Override
     public void lose(int number, double probability) throws IOException {
-        tell("lose", Integer.toString(number), Double.toString(probability));
+        invoke("lose", Integer.toString(number), Double.toString(probability));
     }
 
     @Override
     public void slow(int number, int kilobitsPerSecond) throws IOException {
-        tell("slow", Integer.toString(number), Integer.toString(kilobitsPerSecond));
+        invoke("slow", Integer.toString(number), Integer.toString(kilobitsPerSecond));
     }
 
     @Override
     public void healAll() throws IOException {
-        tell("heal");
+        invoke("heal");
     }
 }

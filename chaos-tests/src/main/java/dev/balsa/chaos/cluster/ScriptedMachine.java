@@ -10,7 +10,7 @@ import java.io.IOException;
 record ScriptedMachine(ControlScript script, int number) implements Machine {
     @Override
     public void start() throws IOException {
-        tell("start");
+        sendCommand("start");
     }
 
     @Override
@@ -34,21 +34,21 @@ record ScriptedMachine(ControlScript script, int number) implements Machine {
 
     @Override
     public void pause() throws IOException {
-        tell("pause");
+        sendCommand("pause");
     }
 
     @Override
     public void resume() throws IOException {
-        tell("resume");
+        sendCommand("resume");
     }
 
-    private void tell(String word) throws IOException {
-        script.tell(word, Integer.toString(number));
+    private void sendCommand(String word) throws IOException {
+        script.invoke(word, Integer.toString(number));
     }
 
     private void insist(String word) {
         try {
-            tell(word);
+            sendCommand(word);
         } catch (IOException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

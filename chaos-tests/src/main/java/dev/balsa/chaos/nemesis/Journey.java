@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 public final class Journey {
     /** How many nodes there are more for a while. */
     private static final int MORE_NODES = 2;
-    private static final int PATIENCE_SECONDS = 180;
+    private static final int TIMEOUT_SECONDS = 180;
 
     private final Arena arena;
     private final TestCluster cluster;
@@ -147,10 +147,10 @@ public final class Journey {
 
     /** Until every node serves, and any could be lost. */
     private void awaitWhole() throws InterruptedException {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!cluster.nodes().stream().allMatch(arena::serves) || !Operator.isWhole(arena.any(random))) {
             if (System.nanoTime() > until) {
-                throw new IllegalStateException("not all nodes are up to date after " + PATIENCE_SECONDS + " s");
+                throw new IllegalStateException("not all nodes are up to date after " + TIMEOUT_SECONDS + " s");
             }
             arena.rest();
         }
@@ -158,7 +158,7 @@ public final class Journey {
 
     /** What is refused while the cluster recovers is said again, as an operator would. */
     private void insist(String... words) throws InterruptedException {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         List<String> heard = new ArrayList<>();
         while (true) {
             Operator.Said said = Operator.cluster(arena.any(random), words);

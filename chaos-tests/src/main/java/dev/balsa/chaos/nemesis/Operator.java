@@ -3,9 +3,9 @@ package dev.balsa.chaos.nemesis;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -31,13 +31,14 @@ final class Operator {
     /** Whether all nodes answer, and each group has the members that the map names, all up to date. */
     static boolean isWhole(NodeProcess asked) {
         ClusterReport report = report(asked);
-        return report.healthy() && report.map().nodes().stream().allMatch(node -> Standing.isUpToDate(report, node));
+        return report.healthy()
+                && report.map().nodes().stream().allMatch(node -> ReplicaHealth.isUpToDate(report, node));
     }
 
     /** @throws IllegalStateException if the node does not answer */
     static ClusterReport report(NodeProcess asked) {
         try {
-            return ClusterReport.ask(asked.ports().clusterAddress(), new Access("", "", null));
+            return ClusterReport.ask(asked.ports().clusterAddress(), new ConnectOptions("", "", null));
         } catch (UserError e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

@@ -7,7 +7,7 @@ import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.Stores;
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.SourceLink;
 import dev.balsa.node.takeover.ContentDigest;
@@ -157,9 +157,9 @@ final class BackupCheck {
             throw new IOException("the replicas did not catch up");
         }
         SourceAddress address = new SourceAddress(node.ports().host(), node.ports().plain(), "", false);
-        try (SourceLink link = new SourceLink(address, new Access("", "", null));
+        try (SourceLink link = new SourceLink(address, new ConnectOptions("", "", null));
                 OutputStream out = Files.newOutputStream(file)) {
-            link.tell("REPLCONF", "rdb-only", "1");
+            link.configure("REPLCONF", "rdb-only", "1");
             var _ = link.follow("", 0);
             link.copy(out, _ -> {});
         }
@@ -224,7 +224,7 @@ final class BackupCheck {
     }
 
     private static Map<String, ContentDigest> digests(Path file, long expiredBy) throws IOException {
-        try (Staging staging = Staging.at(RedisData.at(file), RedisData.Hearer.NONE, expiredBy)) {
+        try (Staging staging = Staging.at(RedisData.at(file), RedisData.Listener.NONE, expiredBy)) {
             return staging.contentsByKey();
         }
     }

@@ -86,10 +86,10 @@ final class Clients {
 
     /** What comes after the clients, written down. */
     void last() throws InterruptedException {
-        long patience = INSIST_MAX_NANOS;
+        long timeout = INSIST_MAX_NANOS;
         for (Operation operation : workload.last()) {
             // What does not serve for one does not for hundreds.
-            patience = insist(operation, true, patience) ? INSIST_MAX_NANOS : 0;
+            timeout = insist(operation, true, timeout) ? INSIST_MAX_NANOS : 0;
         }
     }
 
@@ -200,17 +200,17 @@ final class Clients {
     /** To any node, or one time out of three to a proxy if there is one; on a journey no node lives on. */
     private Client connect() throws IOException {
         List<ProxyProcess> proxies = cluster.proxies();
-        if (!proxies.isEmpty() && (plan.travel() != null || chance(3) == 0)) {
-            return Client.connect(proxies.get(chance(proxies.size())).address(), true, workload.patienceMillis());
+        if (!proxies.isEmpty() && (plan.travel() != null || randomInt(3) == 0)) {
+            return Client.connect(proxies.get(randomInt(proxies.size())).address(), true, workload.timeoutMillis());
         }
         NodeProcess.Ports ports = anyNode();
-        return Client.connect(new InetSocketAddress(ports.host(), ports.plain()), false, workload.patienceMillis());
+        return Client.connect(new InetSocketAddress(ports.host(), ports.plain()), false, workload.timeoutMillis());
     }
 
     private @Nullable Client connectToReplica() throws IOException {
         NodeProcess.Ports ports = anyNode();
         Client reader = Client.connect(new InetSocketAddress(ports.host(), ports.cluster()), false,
-                workload.patienceMillis());
+                workload.timeoutMillis());
         try {
             reader.read("READONLY");
             return reader;
@@ -221,20 +221,20 @@ final class Clients {
     }
 
     private NodeProcess.Ports anyNode() {
-        return cluster.nodes().get(chance(cluster.nodes().size())).ports();
+        return cluster.nodes().get(randomInt(cluster.nodes().size())).ports();
     }
 
-    private int chance(int bound) {
+    private int randomInt(int bound) {
         synchronized (random) {
             return random.nextInt(bound);
         }
     }
 
     /** @return whether it succeeded; it is tried once at least */
-    private boolean insist(Operation operation, boolean recorded, long patienceNanos) throws InterruptedException {
+    private boolean insist(Operation operation, boolean recorded, long timeoutNanos) throws InterruptedException {
         int process = plan.clients() * 1_000_000;
         String trouble = "no node answers";
-        long until = System.nanoTime() + patienceNanos;
+        long until = System.nanoTime() + timeoutNanos;
         do {
             Client client = connect(0);
             if (client != null) {
@@ -252,7 +252,7 @@ final class Clients {
                     trouble = String.valueOf(e.getMessage());
                 }
             }
-            if (patienceNanos > 0) {
+            if (timeoutNanos > 0) {
                 Thread.sleep(500);
             }
         } while (System.nanoTime() < until);

@@ -19,7 +19,7 @@ final class Pressure {
     private final TreeMap<Instant, Double> percents = new TreeMap<>();
 
     /** Looks once. */
-    void look() {
+    void tick() {
         try {
             // some avg10=12.34 avg60=...
             String line = Files.readString(CPU);

@@ -25,7 +25,7 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
         Map<String, Integer> injected, List<RecoveryPoint> recoveryPoints) {
     /** One workload of it. */
     public record Part(String workload, String promise, History history, Verdict verdict, Verdict service,
-            Availability.Figures figures) {}
+            Availability.Stats figures) {}
 
     /**
      * A restore that was compared with the cluster.

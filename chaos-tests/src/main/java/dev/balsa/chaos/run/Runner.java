@@ -237,7 +237,7 @@ public final class Runner {
         }
         progress.accept("comparing the replicas");
         String digests = digests(cluster);
-        pressure.look();
+        pressure.tick();
         List<Incident> incidents = new ArrayList<>(Incident.ends(cluster, startNanos));
         if (clocks == null && plan.given() == null) {
             incidents.addAll(Incident.leaders(cluster, nemesis.calm(), pressure));
@@ -275,7 +275,7 @@ public final class Runner {
     private void work(List<Clients> all, Pressure pressure, IntPredicate continues) throws InterruptedException {
         for (int second = 1; continues.test(second); second++) {
             Thread.sleep(1_000);
-            pressure.look();
+            pressure.tick();
             if (second % 10 == 0) {
                 int ops = all.stream().mapToInt(clients -> clients.recorder().size()).sum() / 2;
                 progress.accept(second + " s" + (second <= plan.seconds() ? " of " + plan.seconds() : "") + ", "
@@ -315,7 +315,7 @@ public final class Runner {
             Verdict verdict = (plan.travel() == null ? checker : new NoErrors(checker)).check(history);
             Availability availability = new Availability(clients.workload().recoveryMaxMillis());
             parts.add(new Result.Part(clients.kind().name(), clients.kind().promise(), history, verdict,
-                    availability.check(history), Availability.figures(history)));
+                    availability.check(history), Availability.stats(history)));
         }
         Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints);
         Files.writeString(plan.out().resolve("report.html"), ReportPage.of(result));

@@ -4,7 +4,7 @@ package dev.balsa.chaos.workload;
 interface HeavyWorkload extends Workload {
     /** Long enough for a machine that has other work: whoever waits longer waits for ever. */
     @Override
-    default int patienceMillis() {
+    default int timeoutMillis() {
         return 60_000;
     }
 

@@ -49,7 +49,7 @@ record Piece(long number, int blocks) implements Bulk {
     }
 
     /** A value that comes, as {@code [number place blocks]} for each piece of it. Owned by one thread. */
-    static final class Reader implements Taker {
+    static final class Reader implements ChunkConsumer {
         private final List<Value> runs = new ArrayList<>();
         private final byte[] block = new byte[BLOCK_BYTES];
         private final byte[] right = new byte[BLOCK_BYTES];

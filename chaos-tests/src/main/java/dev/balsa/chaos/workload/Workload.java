@@ -47,7 +47,7 @@ public interface Workload {
     }
 
     /** How long a client waits for an answer before it gives up and nobody knows. */
-    default int patienceMillis() {
+    default int timeoutMillis() {
         return 5_000;
     }
 

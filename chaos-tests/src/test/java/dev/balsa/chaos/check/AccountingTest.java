@@ -113,7 +113,7 @@ class AccountingTest {
         String[] calm = {"0@1 invoke add 1", "0@2 ok add 1", "n@100 info kill", "0@101 invoke add 2",
             "0@200 fail add 2", "n@300 info heal", "0@500 invoke add 3", "0@900 fail add 3", "0@950 invoke add 4",
             "0@1000 ok add 4"};
-        Availability.Figures figures = Availability.figures(history(calm));
+        Availability.Stats figures = Availability.stats(history(calm));
         assertThat(figures.longestGapMillis()).isEqualTo(998);
         assertThat(figures.recoveryMillis()).isEqualTo(600);
         assertThat(figures.ok()).isEqualTo(2);

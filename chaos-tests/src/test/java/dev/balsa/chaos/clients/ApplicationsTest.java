@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -101,10 +101,10 @@ class ApplicationsTest {
     }
 
     private static void assertLogsIn(String user, String password) throws IOException {
-        for (String front : List.of("node", "proxy")) {
+        for (String frontend : List.of("node", "proxy")) {
             for (String[] login : List.of(new String[] {"AUTH", user, password}, new String[] {"HELLO", "2", "AUTH", user, password})) {
-                try (RespSocket client = RespSocket.connect(host(front), port(front), 20_000)) {
-                    assertThat(client.call(login)).as("%s as %s at %s", login[0], user, front).doesNotStartWith("-");
+                try (RespSocket client = RespSocket.connect(host(frontend), port(frontend), 20_000)) {
+                    assertThat(client.call(login)).as("%s as %s at %s", login[0], user, frontend).doesNotStartWith("-");
                     assertThat(client.call("ACL", "WHOAMI")).isEqualTo("$" + user);
                 }
             }
@@ -116,13 +116,13 @@ class ApplicationsTest {
     @ParameterizedTest
     @ValueSource(strings = {"node", "proxy"})
     @SuppressWarnings("LockNotBeforeTry")
-    void redisson_locks_queues_and_sends(String front) throws Exception {
-        RedissonClient first = redisson(front);
+    void redisson_locks_queues_and_sends(String frontend) throws Exception {
+        RedissonClient first = redisson(frontend);
         RedissonClient second = redisson("node");
         try {
-            RLock lock = first.getLock("lock:" + front);
+            RLock lock = first.getLock("lock:" + frontend);
             lock.lock(30, TimeUnit.SECONDS);
-            RLock other = second.getLock("lock:" + front);
+            RLock other = second.getLock("lock:" + frontend);
             assertThat(other.tryLock(50, 30_000, TimeUnit.MILLISECONDS)).isFalse();
             Thread waiting = Thread.startVirtualThread(() -> other.lock(30, TimeUnit.SECONDS));
             lock.unlock();
@@ -130,33 +130,34 @@ class ApplicationsTest {
             assertThat(lock.isLocked()).isTrue();
             assertThat(lock.isHeldByCurrentThread()).isFalse();
 
-            RBlockingQueue<String> queue = second.getBlockingQueue("queue:" + front);
-            Thread producer = Thread.startVirtualThread(() -> first.<String>getBlockingQueue("queue:" + front).add("element"));
+            RBlockingQueue<String> queue = second.getBlockingQueue("queue:" + frontend);
+            Thread producer =
+                    Thread.startVirtualThread(() -> first.<String>getBlockingQueue("queue:" + frontend).add("element"));
             assertThat(queue.poll(20, TimeUnit.SECONDS)).isEqualTo("element");
             producer.join();
 
-            RTopic topic = first.getTopic("topic:" + front);
+            RTopic topic = first.getTopic("topic:" + frontend);
             CountDownLatch heard = new CountDownLatch(1);
             topic.addListener(String.class, (channel, message) -> heard.countDown());
-            assertThat(second.getTopic("topic:" + front).publish("hello")).isPositive();
+            assertThat(second.getTopic("topic:" + frontend).publish("hello")).isPositive();
             assertThat(heard.await(20, TimeUnit.SECONDS)).isTrue();
 
-            RMapCache<String, String> map = first.getMapCache("map:" + front);
+            RMapCache<String, String> map = first.getMapCache("map:" + frontend);
             map.put("kept", "1");
             map.put("short", "2", 50, TimeUnit.MILLISECONDS);
-            assertThat(second.<String, String>getMapCache("map:" + front).get("kept")).isEqualTo("1");
-            await().atMost(PATIENCE).until(() -> map.get("short") == null);
+            assertThat(second.<String, String>getMapCache("map:" + frontend).get("kept")).isEqualTo("1");
+            await().atMost(TIMEOUT).until(() -> map.get("short") == null);
         } finally {
             first.shutdown();
             second.shutdown();
         }
     }
 
-    private static RedissonClient redisson(String front) {
+    private static RedissonClient redisson(String frontend) {
         Config config = new Config();
         config.setCodec(StringCodec.INSTANCE);
         config.setUsername(USER).setPassword(PASSWORD);
-        config.useSingleServer().setAddress("redis://" + host(front) + ":" + port(front))
+        config.useSingleServer().setAddress("redis://" + host(frontend) + ":" + port(frontend))
                 .setConnectionMinimumIdleSize(1).setConnectionPoolSize(8).setSubscriptionConnectionMinimumIdleSize(1);
         return Redisson.create(config);
     }
@@ -165,9 +166,9 @@ class ApplicationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "proxy"})
-    void jedis_watches_waits_and_reads_streams_in_groups(String front) throws Exception {
-        try (Jedis jedis = jedis(front); Jedis other = jedis("node")) {
-            String key = "{j:" + front + "}";
+    void jedis_watches_waits_and_reads_streams_in_groups(String frontend) throws Exception {
+        try (Jedis jedis = jedis(frontend); Jedis other = jedis("node")) {
+            String key = "{j:" + frontend + "}";
             jedis.watch(key + "a");
             Transaction spoiled = jedis.multi();
             spoiled.set(key + "a", "mine");
@@ -197,9 +198,9 @@ class ApplicationsTest {
                     unsubscribe();
                 }
             };
-            Thread listening = Thread.startVirtualThread(() -> jedis.subscribe(listener, "news:" + front));
-            await().atMost(PATIENCE).until(listener::isSubscribed);
-            assertThat(other.publish("news:" + front, "hello")).isPositive();
+            Thread listening = Thread.startVirtualThread(() -> jedis.subscribe(listener, "news:" + frontend));
+            await().atMost(TIMEOUT).until(listener::isSubscribed);
+            assertThat(other.publish("news:" + frontend, "hello")).isPositive();
             listening.join(20_000);
             assertThat(messages).containsExactly("hello");
         }
@@ -210,21 +211,22 @@ class ApplicationsTest {
                 .timeoutMillis(25_000).build();
     }
 
-    private static Jedis jedis(String front) {
-        return new Jedis(host(front), port(front), login());
+    private static Jedis jedis(String frontend) {
+        return new Jedis(host(frontend), port(frontend), login());
     }
 
     // -- Lettuce ----------------------------------------------------------------------------------------------------
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "proxy"})
-    void lettuce_reacts_listens_and_keeps_copies(String front) throws Exception {
-        RedisClient client = lettuce(front);
+    void lettuce_reacts_listens_and_keeps_copies(String frontend) throws Exception {
+        RedisClient client = lettuce(frontend);
         RedisClient writer = lettuce("node");
         try (StatefulRedisConnection<String, String> connection = client.connect();
                 StatefulRedisConnection<String, String> other = writer.connect();
                 StatefulRedisPubSubConnection<String, String> listener = client.connectPubSub()) {
-            assertThat(connection.reactive().set("l", "1").then(connection.reactive().incr("l")).block(PATIENCE)).isEqualTo(2);
+            assertThat(connection.reactive().set("l", "1").then(connection.reactive().incr("l")).block(TIMEOUT))
+                    .isEqualTo(2);
 
             CountDownLatch heard = new CountDownLatch(1);
             listener.addListener(new RedisPubSubAdapter<>() {
@@ -233,8 +235,8 @@ class ApplicationsTest {
                     heard.countDown();
                 }
             });
-            listener.sync().subscribe("lettuce:" + front);
-            assertThat(other.sync().publish("lettuce:" + front, "hello")).isPositive();
+            listener.sync().subscribe("lettuce:" + frontend);
+            assertThat(other.sync().publish("lettuce:" + frontend, "hello")).isPositive();
             assertThat(heard.await(20, TimeUnit.SECONDS)).isTrue();
 
             Map<String, String> copies = new ConcurrentHashMap<>();
@@ -243,7 +245,7 @@ class ApplicationsTest {
             for (int i = 0; i < 50; i++) {
                 other.sync().set("cached", "" + i);
                 String written = "" + i;
-                await().atMost(PATIENCE).until(() -> cache.get("cached"), written::equals);
+                await().atMost(TIMEOUT).until(() -> cache.get("cached"), written::equals);
             }
             // The news of the last change may come after its value was read.
             newsHaveCome(cache, copies, other);
@@ -264,7 +266,7 @@ class ApplicationsTest {
         String marker = "{cached}marker" + System.nanoTime();
         writer.sync().set(marker, "1");
         assertThat(cache.get(marker)).isEqualTo("1");
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             // The news of the change before may come late, too.
             cache.get(marker);
             writer.sync().set(marker, "2");
@@ -272,16 +274,16 @@ class ApplicationsTest {
         });
     }
 
-    private static RedisClient lettuce(String front) {
-        return RedisClient.create(RedisURI.builder().withHost(host(front)).withPort(port(front))
+    private static RedisClient lettuce(String frontend) {
+        return RedisClient.create(RedisURI.builder().withHost(host(frontend)).withPort(port(frontend))
                 .withAuthentication(USER, PASSWORD.toCharArray()).withTimeout(Duration.ofSeconds(25)).build());
     }
 
-    private static String host(String front) {
-        return front.equals("proxy") ? "127.0.0.1" : cluster.node(3).ports().host();
+    private static String host(String frontend) {
+        return frontend.equals("proxy") ? "127.0.0.1" : cluster.node(3).ports().host();
     }
 
-    private static int port(String front) {
-        return front.equals("proxy") ? proxy.port() : cluster.node(3).ports().plain();
+    private static int port(String frontend) {
+        return frontend.equals("proxy") ? proxy.port() : cluster.node(3).ports().plain();
     }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.client.RespSocket;
@@ -59,7 +59,7 @@ final class ClientCluster implements AutoCloseable {
     /** Each node leads one group from now on, until one hands over. */
     void spreadLeaders() throws IOException {
         spreadAfter("500");
-        await().atMost(PATIENCE).until(() -> IntStream.rangeClosed(1, NODES)
+        await().atMost(TIMEOUT).until(() -> IntStream.rangeClosed(1, NODES)
                 .allMatch(node -> leadersSeenBy(node).equals(List.of("127.0.1.1", "127.0.1.2", "127.0.1.3"))));
         spreadAfter("0");
         awaitServing();
@@ -88,7 +88,7 @@ final class ClientCluster implements AutoCloseable {
     }
 
     void awaitServing() {
-        await().atMost(PATIENCE).until(() -> cluster.nodes().stream().allMatch(this::serves));
+        await().atMost(TIMEOUT).until(() -> cluster.nodes().stream().allMatch(this::serves));
     }
 
     private boolean serves(NodeProcess node) {
@@ -129,7 +129,7 @@ final class ClientCluster implements AutoCloseable {
 
     /** The node that leads the first group, as all nodes see it. */
     int leader() {
-        return await().atMost(PATIENCE).until(this::leaderForAll, number -> number > 0);
+        return await().atMost(TIMEOUT).until(this::leaderForAll, number -> number > 0);
     }
 
     /** 0 = they do not agree, or a group is led by nobody. */
@@ -148,7 +148,7 @@ final class ClientCluster implements AutoCloseable {
                 throw new IllegalStateException("FAILOVER: " + reply);
             }
         }
-        await().atMost(PATIENCE).until(() -> leaderForAll() == to);
+        await().atMost(TIMEOUT).until(() -> leaderForAll() == to);
         awaitServing();
     }
 

@@ -60,7 +60,7 @@ class ClientsTest {
     }
 
     @Nested
-    class PlainFront extends FrontScenarios {
+    class PlainFrontend extends FrontendScenarios {
         @Override
         ClientCluster cluster() {
             return cluster;

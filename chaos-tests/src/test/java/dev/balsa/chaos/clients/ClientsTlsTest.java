@@ -51,9 +51,9 @@ class ClientsTlsTest {
     private static SecureCluster cluster;
 
     @BeforeAll
-    static void three_nodes_and_a_front_serve() throws IOException {
+    static void three_nodes_and_a_frontend_serve() throws IOException {
         cluster = new SecureCluster(directory);
-        try (Jedis jedis = new Jedis("127.0.0.1", cluster.ports().front(), config("client").build())) {
+        try (Jedis jedis = new Jedis("127.0.0.1", cluster.ports().frontend(), config("client").build())) {
             jedis.aclSetUser("alice", "on", ">wonder", "~app:*", "&news*", "+@all", "-@dangerous", "+info");
             jedis.aclSetUser("ops", "on", ">land", "allkeys", "allchannels", "+@all");
         }
@@ -148,8 +148,8 @@ class ClientsTlsTest {
     }
 
     @Test
-    void jedis_without_a_certificate_is_refused_by_front_and_nodes() {
-        for (int port : List.of(cluster.ports().front(), cluster.ports().plain(1), cluster.ports().cluster(1))) {
+    void jedis_without_a_certificate_is_refused_by_frontend_and_nodes() {
+        for (int port : List.of(cluster.ports().frontend(), cluster.ports().plain(1), cluster.ports().cluster(1))) {
             assertThatThrownBy(() -> {
                 try (RedisClient jedis = RedisClient.builder().hostAndPort("127.0.0.1", port)
                         .clientConfig(config(null).build()).build()) {
@@ -162,8 +162,9 @@ class ClientsTlsTest {
     // -- who is served ------------------------------------------------------------------------------------------
 
     @Test
-    void jedis_serves_a_user_through_the_front_and_by_every_node() throws IOException {
-        for (int port : List.of(cluster.ports().front(), cluster.ports().plain(1), cluster.ports().plain(2), cluster.ports().plain(3))) {
+    void jedis_serves_a_user_through_the_frontend_and_by_every_node() throws IOException {
+        for (int port : List.of(cluster.ports().frontend(), cluster.ports().plain(1), cluster.ports().plain(2),
+                cluster.ports().plain(3))) {
             try (RedisClient jedis = alice(port)) {
                 assertThat(jedis.mset("app:a", "1", "app:b", "2", "app:c", "3")).isEqualTo("OK");
                 assertThat(jedis.mget("app:a", "app:b", "app:c")).containsExactly("1", "2", "3");
@@ -174,7 +175,7 @@ class ClientsTlsTest {
         }
         assertThatThrownBy(() -> {
             JedisClientConfig wrong = config("client").user("alice").password("guess").build();
-            try (RedisClient jedis = RedisClient.builder().hostAndPort("127.0.0.1", cluster.ports().front())
+            try (RedisClient jedis = RedisClient.builder().hostAndPort("127.0.0.1", cluster.ports().frontend())
                     .clientConfig(wrong).build()) {
                 jedis.ping();
             }
@@ -202,7 +203,7 @@ class ClientsTlsTest {
                 .keyManager(new File(cluster.file("client.crt")), new File(cluster.file("client.key")), new char[0])
                 .trustManager(new File(cluster.file("ca.crt")))
                 .build();
-        var plain = io.lettuce.core.RedisClient.create(uri(cluster.ports().front()));
+        var plain = io.lettuce.core.RedisClient.create(uri(cluster.ports().frontend()));
         plain.setOptions(ClientOptions.builder().sslOptions(ssl).build());
         var aware = io.lettuce.core.cluster.RedisClusterClient.create(uri(cluster.ports().cluster(2)));
         aware.setOptions(ClusterClientOptions.builder().sslOptions(ssl).build());
@@ -241,16 +242,17 @@ class ClientsTlsTest {
 
     @Test
     void the_tools_take_what_redis_cli_takes() throws Exception {
-        String front = "127.0.0.1:" + cluster.ports().front();
-        assertThat(cluster.run("status", "--addr", front, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
+        String frontend = "127.0.0.1:" + cluster.ports().frontend();
+        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
                 cluster.file("client.crt"), "--key", cluster.file("client.key"), "--user", "ops", "--pass", "land"))
                 .as(cluster.said("status")).isZero();
         assertThat(cluster.said("status")).contains("GROUP", "node 1");
-        assertThat(cluster.run("status", "--addr", front, "--tls", "--cacert", cluster.file("ca.crt"))).isNotZero();
-        assertThat(cluster.run("status", "--addr", front, "--tls", "--cacert", cluster.file("strangers.crt"), "--cert",
+        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"))).isNotZero();
+        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("strangers.crt"),
+                "--cert",
                 cluster.file("client.crt"), "--key", cluster.file("client.key"))).isNotZero();
-        assertThat(cluster.run("status", "--addr", front)).isNotZero();
-        assertThat(cluster.run("status", "--addr", front, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
+        assertThat(cluster.run("status", "--addr", frontend)).isNotZero();
+        assertThat(cluster.run("status", "--addr", frontend, "--tls", "--cacert", cluster.file("ca.crt"), "--cert",
                 cluster.file("client.crt"), "--key", cluster.file("client.key"), "--user", "ops", "--pass", "guess"))
                 .isNotZero();
         assertThat(cluster.said("status")).contains("WRONGPASS");
@@ -260,9 +262,9 @@ class ClientsTlsTest {
 
     @Test
     void a_new_certificate_is_shown_by_every_port_and_open_connections_stay() throws IOException {
-        try (RedisClient open = alice(cluster.ports().front())) {
+        try (RedisClient open = alice(cluster.ports().frontend())) {
             open.set("app:before", "1");
-            BigInteger before = serial(cluster.ports().front());
+            BigInteger before = serial(cluster.ports().frontend());
             cluster.renewCertificate();
             for (int port : cluster.ports().all()) {
                 await().atMost(Duration.ofSeconds(20)).until(() -> !serial(port).equals(before));

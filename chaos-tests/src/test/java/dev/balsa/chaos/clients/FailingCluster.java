@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.LocalProxy;
@@ -68,8 +68,8 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
     }
 
     /** Addresses as a client wants them: "cluster" all nodes, "proxy" the proxy, "node" a node that does not lead. */
-    List<String> addresses(String front) {
-        return switch (front) {
+    List<String> addresses(String frontend) {
+        return switch (frontend) {
             case "cluster" -> cluster().nodes().stream().map(node -> node.ports().clusterAddress()).toList();
             case "proxy" -> List.of("127.0.0.1:" + Objects.requireNonNull(proxy).port());
             default -> {
@@ -81,7 +81,7 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
     }
 
     private NodeProcess leader() {
-        return cluster().node(await().atMost(PATIENCE).until(this::leaderForAll, number -> number > 0));
+        return cluster().node(await().atMost(TIMEOUT).until(this::leaderForAll, number -> number > 0));
     }
 
     /** 0 = they do not agree. */
@@ -92,7 +92,7 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
 
     /** kill -9; it is started again before the next test. A node that clients are connected to hands over before. */
     void killLeader() {
-        await().atMost(PATIENCE).until(this::leader, leader -> leader.number() != used || !handsOver(leader)).kill();
+        await().atMost(TIMEOUT).until(this::leader, leader -> leader.number() != used || !handsOver(leader)).kill();
     }
 
     private static boolean handsOver(NodeProcess leader) {

@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -162,7 +162,7 @@ class LocksTest {
             this.kind = kind;
         }
 
-        String front() {
+        String frontend() {
             return kind.ordinal() % 2 == 0 ? "node" : "proxy";
         }
 
@@ -191,7 +191,8 @@ class LocksTest {
         }
 
         void judge() {
-            System.out.println(kind + " through " + front() + ": " + beforeTheKill + " times entered before the kill, "
+            System.out.println(kind + " through " + frontend() + ": " + beforeTheKill
+                    + " times entered before the kill, "
                     + (entered.get() - beforeTheKill) + " times after; " + failures);
             assertThat(most(stays)).as(kind + ", of " + ROOM).isBetween(1, ROOM);
         }
@@ -206,11 +207,11 @@ class LocksTest {
         long begun = System.nanoTime();
         try {
             for (int i = 0; i < 2 * CLIENTS; i++) {
-                String front = i % 2 == 0 ? "node" : "proxy";
-                RedissonClient client = client(CLUSTER.addresses(front).getFirst());
+                String frontend = i % 2 == 0 ? "node" : "proxy";
+                RedissonClient client = client(CLUSTER.addresses(frontend).getFirst());
                 clients.add(client);
                 for (Crowd crowd : crowds) {
-                    for (int number = 0; number < THREADS && crowd.front().equals(front); number++) {
+                    for (int number = 0; number < THREADS && crowd.frontend().equals(frontend); number++) {
                         int own = number;
                         Guard guard = crowd.kind.guard(client, own);
                         threads.add(Thread.ofPlatform().start(() -> crowd.comeAndGo(guard, own, running)));
@@ -218,12 +219,12 @@ class LocksTest {
                 }
             }
             // However slow the machine is.
-            await().atMost(PATIENCE).until(() -> millisSince(begun) > RUN_MILLIS / 4
+            await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4
                     && crowds.stream().allMatch(crowd -> crowd.entered.get() > 0));
             crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());
             CLUSTER.killLeader();
-            await().atMost(PATIENCE).until(() -> millisSince(begun) > RUN_MILLIS);
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(crowds).as(CLUSTER::logs).allSatisfy(crowd -> {
+            await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS);
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(crowds).as(CLUSTER::logs).allSatisfy(crowd -> {
                 if (crowd.kind != Kind.SEMAPHORE) {
                     assertThat(crowd.entered.get() - crowd.beforeTheKill).as(crowd.kind.name())
                             .isGreaterThan(crowd.beforeTheKill / 4);

@@ -45,9 +45,9 @@ class NodeProgramsTest {
         CompletableFuture<Void> kill = new CompletableFuture<>();
         CompletableFuture<Void> heal = new CompletableFuture<>();
         Map<String, CompletableFuture<List<String>>> running = new LinkedHashMap<>();
-        for (String front : List.of("node", "proxy", "cluster")) {
-            Process process = start(program, front, more);
-            running.put(front, CompletableFuture.supplyAsync(() -> process.inputReader().lines().peek(line -> {
+        for (String frontend : List.of("node", "proxy", "cluster")) {
+            Process process = start(program, frontend, more);
+            running.put(frontend, CompletableFuture.supplyAsync(() -> process.inputReader().lines().peek(line -> {
                 if (line.startsWith("kill")) {
                     kill.complete(null);
                 } else if (line.startsWith("heal")) {
@@ -62,14 +62,15 @@ class NodeProgramsTest {
         CompletableFuture.anyOf(heal, ended).join();
         CLUSTER.heal();
         ended.join();
-        running.forEach((front, lines) ->
-                System.out.println(program + " through " + front + ": " + String.join("; ", lines.join())));
-        assertThat(running).allSatisfy((front, lines) -> assertThat(lines.join()).as(front).contains("wrong []"));
+        running.forEach((frontend, lines) ->
+                System.out.println(program + " through " + frontend + ": " + String.join("; ", lines.join())));
+        assertThat(running).allSatisfy((frontend, lines) -> assertThat(lines.join()).as(frontend).contains("wrong []"));
     }
 
-    private static Process start(String program, String front, String more) throws IOException {
-        String addresses = String.join("\",\"", CLUSTER.addresses(front));
-        String wanted = "{\"front\":\"" + front + "\",\"addresses\":[\"" + addresses + "\"],\"tag\":\"" + FailingCluster.TAG
+    private static Process start(String program, String frontend, String more) throws IOException {
+        String addresses = String.join("\",\"", CLUSTER.addresses(frontend));
+        String wanted = "{\"front\":\"" + frontend + "\",\"addresses\":[\"" + addresses + "\"],\"tag\":\""
+                + FailingCluster.TAG
                 + "\"," + more + "}";
         Process process = new ProcessBuilder("node", NodePackages.program(program).toString(), wanted)
                 .redirectErrorStream(true).start();

@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -243,10 +243,11 @@ class ScriptedLimitsTest {
             }
         }
         try {
-            await().atMost(PATIENCE).until(() -> System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS / 3));
+            await().atMost(TIMEOUT)
+                    .until(() -> System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS / 3));
             CLUSTER.killLeader();
             long killed = System.currentTimeMillis();
-            await().atMost(PATIENCE).until(() -> !failures.isEmpty()
+            await().atMost(TIMEOUT).until(() -> !failures.isEmpty()
                     || System.nanoTime() - begun > TimeUnit.MILLISECONDS.toNanos(RUN_MILLIS)
                             && loads.stream().allMatch(load -> load.enough.test(killed)));
         } finally {

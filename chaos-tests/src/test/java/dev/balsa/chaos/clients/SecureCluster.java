@@ -48,7 +48,7 @@ final class SecureCluster implements AutoCloseable {
         CertificateAuthority strangers = new CertificateAuthority("test", Duration.ofDays(1));
         Files.writeString(files.resolve("strangers.crt"), strangers.certificate());
         strangers.issue(files, "stranger", List.of());
-        process = balsa("up", "--tls", "--groups", "3", "--port", String.valueOf(ports.front()), "--dir",
+        process = balsa("up", "--tls", "--groups", "3", "--port", String.valueOf(ports.frontend()), "--dir",
                 directory.resolve("up").toString());
         try {
             Awaitility.await().atMost(START_SECONDS_MAX, TimeUnit.SECONDS).until(this::isReady);

@@ -1,6 +1,6 @@
 package dev.balsa.chaos.clients;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,8 +75,8 @@ class SpringSessionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "proxy"})
-    void sessions_are_kept_found_by_user_and_end(String front) {
-        boolean behindProxy = front.equals("proxy");
+    void sessions_are_kept_found_by_user_and_end(String frontend) {
+        boolean behindProxy = frontend.equals("proxy");
         NodeProcess.Ports node = cluster.node(3).ports();
         LettuceConnectionFactory connections = new LettuceConnectionFactory(new RedisStandaloneConfiguration(
                 behindProxy ? "127.0.0.1" : node.host(), behindProxy ? proxy.port() : node.plain()));
@@ -87,7 +87,7 @@ class SpringSessionTest {
         try {
             new ConfigureNotifyKeyspaceEventsAction().configure(connections.getConnection());
             listen(listener, connections, sessions);
-            use(sessions, "user of the " + front);
+            use(sessions, "user of the " + frontend);
         } finally {
             listener.stop();
             sessions.destroy();
@@ -120,7 +120,7 @@ class SpringSessionTest {
     private static void listen(RedisMessageListenerContainer listener, LettuceConnectionFactory connections,
             RedisIndexedSessionRepository sessions) {
         listener.setConnectionFactory(connections);
-        listener.setMaxSubscriptionRegistrationWaitingTime(PATIENCE.toMillis());
+        listener.setMaxSubscriptionRegistrationWaitingTime(TIMEOUT.toMillis());
         listener.addMessageListener(sessions, List.of(new ChannelTopic(sessions.getSessionDeletedChannel()),
                 new ChannelTopic(sessions.getSessionExpiredChannel())));
         listener.addMessageListener(sessions, new PatternTopic(sessions.getSessionCreatedChannelPrefix() + "*"));

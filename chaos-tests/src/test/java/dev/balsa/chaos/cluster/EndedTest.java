@@ -1,6 +1,6 @@
 package dev.balsa.chaos.cluster;
 
-import static dev.balsa.chaos.Until.PATIENCE;
+import static dev.balsa.chaos.Until.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +23,7 @@ class EndedTest {
         killed.kill();
         ChildProcess gone = new ChildProcess(List.of("no-such-command"), directory.resolve("gone.log"), List.of());
         gone.start();
-        await().atMost(PATIENCE).until(() -> !gone.ended().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !gone.ended().isEmpty());
         assertThat(gone.ended()).singleElement().satisfies(end -> {
             assertThat(end.status()).isEqualTo(2);
             assertThat(end.tail()).contains("no-such-command");

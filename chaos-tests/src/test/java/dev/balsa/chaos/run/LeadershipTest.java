@@ -12,7 +12,7 @@ class LeadershipTest {
     private static final String LEADS = "%s INFO  [balsa-io-1-1]           d.b.n.r.SlotGroupStateMachine "
             + "group %s: leads in term %d";
     private static final String HANDED = "2026-12-19T19:01:00.300Z INFO  [balsa-io-1-1]           "
-            + "d.b.n.cluster.LeaderSpread   group g1: leadership handed to 10.77.0.2:16379, which is preferred for it";
+            + "d.b.n.cluster.LeaderBalancer group g1: leadership handed to 10.77.0.2:16379, which is preferred for it";
 
     @Test
     void a_change_is_known_from_a_handover() {

@@ -79,7 +79,7 @@ final class Installation {
                 "--dir", directory.resolve("data").toString());
         builder.command().addAll(List.of(directives));
         Server server = new Server(builder.redirectOutput(log.toFile()).start(), port, log);
-        await().atMost(Until.PATIENCE).ignoreExceptions()
+        await().atMost(Until.TIMEOUT).ignoreExceptions()
                 .until(() -> !server.process().isAlive() || server.call("DBSIZE").startsWith(":"));
         assertThat(server.process().isAlive()).as(server.output()).isTrue();
         return server;

@@ -107,7 +107,7 @@ class PackageTest {
                         "--backup-to", destination);
                 Server target = installed.serve(directory.resolve("target"), NO_VARIABLES)) {
             assertThat(source.call("SET greeting hello")).isEqualTo("+OK");
-            await().atMost(Until.PATIENCE).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+            await().atMost(Until.TIMEOUT).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
                 installed.run(s3.environment(), "restore", destination, "--into", target.address(), "--replace");
                 assertThat(target.call("GET greeting")).as(source.output()).isEqualTo("$5 hello");
             });
@@ -147,7 +147,7 @@ class PackageTest {
                 RawClient client = new RawClient(server.port())) {
             client.send("EVAL", "local n = 0 for i = 1, 3000000 do n = n + 1 end return n", "0");
             assertThat(client.reply()).isEqualTo(":3000000");
-            await().atMost(Until.PATIENCE).until(() -> received.stream().anyMatch(body -> body.contains("EVAL")));
+            await().atMost(Until.TIMEOUT).until(() -> received.stream().anyMatch(body -> body.contains("EVAL")));
         } finally {
             collector.stop(0);
         }
@@ -186,8 +186,8 @@ class PackageTest {
             Process migration = installed.command(NO_VARIABLES, "migrate", url, "--to", target.address())
                     .redirectOutput(directory.resolve("migrate.log").toFile()).start();
             try {
-                await().atMost(Until.PATIENCE).until(() -> target.call("GET greeting").equals("$5 hello"));
-                await().atMost(Until.PATIENCE).untilAsserted(
+                await().atMost(Until.TIMEOUT).until(() -> target.call("GET greeting").equals("$5 hello"));
+                await().atMost(Until.TIMEOUT).untilAsserted(
                         () -> installed.run(NO_VARIABLES, "migrate", "finish", url, "--to", target.address()));
                 assertThat(target.call("APPEND greeting !")).isEqualTo(":6");
             } finally {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedClient {
     static final int KEYS = 2;
-    private static final int PATIENCE_MILLIS = 300;
+    private static final int TIMEOUT_MILLIS = 300;
     private static final int RETRY_MILLIS = 7;
     /** After so long another leader may be known, and the link to this one is given up. */
     private static final int LINK_MILLIS = 60;
@@ -72,7 +72,7 @@ final class SimulatedClient {
             this.f = f;
             this.value = value;
             this.sendMillis = nowMillis;
-            this.untilMillis = nowMillis + PATIENCE_MILLIS;
+            this.untilMillis = nowMillis + TIMEOUT_MILLIS;
         }
     }
 
@@ -179,7 +179,7 @@ final class SimulatedClient {
         if (unknown == Unknown.ASKED_TOO_EARLY) {
             if (replica.group().leads()) {
                 Map<Long, RespReply> replies = new HashMap<>();
-                replica.group().keyspace().senders().resume(sender, 0, 0, (ran, reply) -> replies.put(ran,
+                replica.group().keyspace().sessions().resume(sender, 0, 0, (ran, reply) -> replies.put(ran,
                         new RespReply.Bulk(reply == null ? new byte[0] : reply)));
                 resumed(operation, replies);
             } else {
@@ -290,13 +290,13 @@ final class SimulatedClient {
         }
 
         @Override
-        public long sender() {
+        public long sessionId() {
             return spec().name().equals("incrby") && isNumbered(operation) ? sender : 0;
         }
 
         @Override
-        public long outcomePatienceMillis() {
-            return unknown == Unknown.AWAITED ? PATIENCE_MILLIS : 0;
+        public long outcomeTimeoutMillis() {
+            return unknown == Unknown.AWAITED ? TIMEOUT_MILLIS : 0;
         }
 
         @Override

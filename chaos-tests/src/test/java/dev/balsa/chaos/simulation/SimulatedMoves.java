@@ -191,7 +191,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         CompletableFuture<RespReply> answer = new CompletableFuture<>();
         Args args = request(words);
         commandsBehind += args.is(1, "SLOTRUN") && args.count() > 5 + 4 * LargeWrites.KEYS.size()
-                && from.group().keyspace().slots().departure() != null ? 1 : 0;
+                && from.group().keyspace().slots().outgoing() != null ? 1 : 0;
         // What the source has while the slots wait.
         Map<String, String> sent = args.count() > 2 && args.is(2, "OWN") ? leaving(from.group().keyspace()) : null;
         Message message = new Message(nowMillis() + random.nextInt(3), () -> {

@@ -2,9 +2,9 @@ package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.shared.SlotStates.Departure;
+import dev.balsa.node.engine.shared.SlotStates.Outgoing;
 import dev.balsa.node.moving.MoveLimits;
-import dev.balsa.node.moving.SlotSender;
+import dev.balsa.node.moving.SlotMigration;
 import dev.balsa.node.moving.SlotSource;
 import dev.balsa.node.replication.SlotGroup;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -25,12 +25,12 @@ final class SimulatedSource implements SlotSource {
     /** So small that a few kilobytes take several steps and pieces, and are large values. */
     private static final MoveLimits LIMITS = new MoveLimits(50 << 20, 16 << 10, 4 << 10, 2 << 10);
     /** Nobody waits for longer than the rest of a run. */
-    private static final long PATIENCE_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 100;
 
     private final int id;
     private final SimulatedReplica replica;
     private final SimulatedMoves world;
-    private final SlotSender sender = new SlotSender(this);
+    private final SlotMigration sender = new SlotMigration(this);
     private @Nullable Fiber running;
 
     SimulatedSource(int id, SimulatedReplica replica, SimulatedMoves world) {
@@ -42,7 +42,7 @@ final class SimulatedSource implements SlotSource {
     /** Has the sender begin, if this replica believes that it leads and has something to send. */
     void look() {
         var slots = replica.group().keyspace().slots();
-        if (running == null && leadership().isLeader() && (slots.departure() != null || !slots.orders().isEmpty())) {
+        if (running == null && leadership().isLeader() && (slots.outgoing() != null || !slots.orders().isEmpty())) {
             running = new Fiber(() -> {
                 try {
                     sender.run();
@@ -137,13 +137,13 @@ final class SimulatedSource implements SlotSource {
     }
 
     @Override
-    public void moved(Departure slots) {
+    public void moved(Outgoing slots) {
         // Clients ask everybody in turn.
     }
 
     @Override
     public <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException {
-        long until = world.nowMillis() + Math.min(millis, PATIENCE_MILLIS);
+        long until = world.nowMillis() + Math.min(millis, TIMEOUT_MILLIS);
         Objects.requireNonNull(running).await(() -> answer.isDone() || world.nowMillis() >= until);
         if (answer.isCompletedExceptionally() || !answer.isDone()) {
             throw new IOException(answer.isDone() ? answer.exceptionNow().toString() : "no answer");

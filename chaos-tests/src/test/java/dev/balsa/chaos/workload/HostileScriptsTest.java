@@ -24,7 +24,7 @@ class HostileScriptsTest {
         try (TestCluster cluster = TestCluster.create(directory, 1, 1, workload.directives().toArray(String[]::new))) {
             cluster.startAll();
             Until.allServe(cluster);
-            try (RespSocket client = cluster.node(1).ports().connect(workload.patienceMillis() / 3)) {
+            try (RespSocket client = cluster.node(1).ports().connect(workload.timeoutMillis() / 3)) {
                 for (String script : HostileScripts.ENDLESS) {
                     assertThat(client.call("EVAL", script, "2", "{s}a", "{s}b")).as(script)
                             .startsWith("-ERR script exceeded its ");

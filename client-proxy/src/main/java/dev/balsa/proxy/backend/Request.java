@@ -36,7 +36,7 @@ public interface Request {
      * The link that has numbered it, so that its group keeps what it was answered; 0: none. {@link #number()} is the
      * number.
      */
-    default long sender() {
+    default long sessionId() {
         return 0;
     }
 
@@ -139,7 +139,7 @@ public interface Request {
     default void waits() {}
 
     /** How long it waits to hear what became of it when its leader is deposed, rather than to hear nothing. */
-    default long outcomePatienceMillis() {
+    default long outcomeTimeoutMillis() {
         return 0;
     }
 

@@ -44,14 +44,14 @@ public final class ByteQueue {
     }
 
     public void append(byte[] bytes, int offset, int length) {
-        room(length);
+        ensureCapacity(length);
         System.arraycopy(bytes, offset, array, to, length);
         to += length;
     }
 
     public void append(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        room(length);
+        ensureCapacity(length);
         bytes.readBytes(array, to, length);
         to += length;
     }
@@ -93,7 +93,7 @@ public final class ByteQueue {
         expected = 0;
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (array.length - to >= more) {
             return;
         }

@@ -9,7 +9,7 @@ public final class RequestShare {
     /** Requests up to this need none. */
     public static final int SHORT_MAX_BYTES = 1 << 20;
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final RequestMemory memory;
     private long bytes;
@@ -45,7 +45,7 @@ public final class RequestShare {
 
     /** Whether it has waited for so long that those who have the memory may be waiting for each other. */
     public boolean isHopeless() {
-        return waits && bytes > 0 && System.nanoTime() - waitingSinceNanos > PATIENCE_NANOS;
+        return waits && bytes > 0 && System.nanoTime() - waitingSinceNanos > TIMEOUT_NANOS;
     }
 
     /** Whether others wait for what this connection has. */

@@ -60,12 +60,12 @@ final class AclCommands {
         switch (entry.name()) {
             case "acl|whoami" -> text(client.session().account().name(), reply);
             case "acl|users" -> {
-                Collection<Account> all = client.front().users().all();
+                Collection<Account> all = client.frontend().users().all();
                 reply.array(all.size());
                 all.forEach(account -> text(account.name(), reply));
             }
             case "acl|list" -> {
-                Collection<Account> all = client.front().users().all();
+                Collection<Account> all = client.frontend().users().all();
                 reply.array(all.size());
                 all.forEach(account -> text("user " + account.name() + " " + account.user().rules(), reply));
             }
@@ -73,7 +73,7 @@ final class AclCommands {
             case "acl|cat" -> categories(client, args, reply);
             case "acl|genpass" -> generatePassword(args, reply);
             case "acl|dryrun" -> dryRun(client, args, reply);
-            case "acl|log" -> log(client.front().aclLog(), args, reply);
+            case "acl|log" -> log(client.frontend().aclLog(), args, reply);
             default -> {
                 reply.array(HELP.size());
                 HELP.forEach(reply::simple);
@@ -88,7 +88,7 @@ final class AclCommands {
     }
 
     private static void getUser(Client client, Args args, RespWriter reply) {
-        Account account = client.front().users().find(args.text(2));
+        Account account = client.frontend().users().find(args.text(2));
         if (account == null) {
             reply.nil();
             return;
@@ -135,7 +135,7 @@ final class AclCommands {
             reply.error("ERR Unknown category '" + args.text(2) + "'");
             return;
         }
-        List<String> found = client.front().commands().entries().stream()
+        List<String> found = client.frontend().commands().entries().stream()
                 .filter(entry -> entry.spec().categories().contains(name))
                 .map(CommandEntry::name)
                 .toList();
@@ -162,13 +162,13 @@ final class AclCommands {
     }
 
     private static void dryRun(Client client, Args args, RespWriter reply) {
-        Account account = client.front().users().find(args.text(2));
+        Account account = client.frontend().users().find(args.text(2));
         if (account == null) {
             reply.error("ERR User '" + args.text(2) + "' not found");
             return;
         }
         Args asked = RequestBytes.tail(args, 3);
-        CommandEntry entry = client.front().commands().find(asked);
+        CommandEntry entry = client.frontend().commands().find(asked);
         if (entry == null) {
             reply.error("ERR Command '" + args.text(3) + "' not found");
             return;

@@ -30,21 +30,21 @@ final class AclFile {
     AclFile(Client client, Pending pending) {
         this.client = client;
         this.pending = pending;
-        this.file = client.front().settings().aclFile();
+        this.file = client.frontend().settings().aclFile();
     }
 
     void load() {
-        CommandIndex index = client.front().commands();
-        boolean allChannels = client.front().users().newUsersHaveAllChannels();
+        CommandIndex index = client.frontend().commands();
+        boolean allChannels = client.frontend().users().newUsersHaveAllChannels();
         off(() -> {
             Users read = UserFile.read(Path.of(file), index, allChannels);
             return () -> new UserChanges.Attempt(client, pending,
-                    () -> client.front().users().planReplace(read)).start();
+                    () -> client.frontend().users().planReplace(read)).start();
         });
     }
 
     void save() {
-        Users users = client.front().users();
+        Users users = client.frontend().users();
         off(() -> {
             UserFile.write(Path.of(file), UserFile.lines(users.definition()));
             return () -> answer("");

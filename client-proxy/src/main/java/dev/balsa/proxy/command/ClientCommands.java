@@ -96,7 +96,7 @@ final class ClientCommands {
             case "client|no-touch" -> onOff(args, reply, session::noTouch);
             case "client|pause" -> pause(client, args, reply);
             case "client|unpause" -> {
-                client.front().pause().stop();
+                client.frontend().pause().stop();
                 reply.ok();
             }
             case "client|getredir" -> TrackingCommands.redirection(client, reply);
@@ -180,7 +180,7 @@ final class ClientCommands {
     }
 
     private static void list(Client client, Args args, RespWriter reply) {
-        ClientRegistry clients = client.front().clients();
+        ClientRegistry clients = client.frontend().clients();
         StringBuilder text = new StringBuilder();
         if (args.count() == 2) {
             text.append(clients.list());
@@ -234,7 +234,7 @@ final class ClientCommands {
         } else if (millis > Long.MAX_VALUE - System.currentTimeMillis()) {
             reply.error("ERR timeout is out of range");
         } else {
-            client.front().pause().start(millis, writesOnly, client.loop().loop());
+            client.frontend().pause().start(millis, writesOnly, client.loop().loop());
             reply.ok();
         }
     }

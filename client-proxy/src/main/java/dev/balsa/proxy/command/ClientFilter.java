@@ -41,7 +41,7 @@ final class ClientFilter {
             reply.error(filter.error);
             return null;
         }
-        return asking.front().clients().select(filter.matches.and(c -> c.id() != asking.id() || !filter.skipsSelf));
+        return asking.frontend().clients().select(filter.matches.and(c -> c.id() != asking.id() || !filter.skipsSelf));
     }
 
     /** Returns the position of the next filter. */
@@ -77,7 +77,7 @@ final class ClientFilter {
             }
             case "type" -> ClientCommands.isType(value) ? c -> ClientCommands.isOfType(c, value)
                     : refused("ERR Unknown client type '" + value + "'");
-            case "user" -> asking.front().users().find(value) == null ? refused("ERR No such user '" + value + "'")
+            case "user" -> asking.frontend().users().find(value) == null ? refused("ERR No such user '" + value + "'")
                     : c -> c.session().account().name().equals(value);
             case "maxage", "idle" -> number == Long.MIN_VALUE
                     ? refused("ERR " + name + " is not an integer or out of range")

@@ -12,7 +12,7 @@ final class ClientKill {
     static void run(Client client, Args args, RespWriter reply) {
         if (args.count() == 3) {
             String address = args.text(2);
-            List<Client> found = client.front().clients().select(c -> c.peer().address().equals(address));
+            List<Client> found = client.frontend().clients().select(c -> c.peer().address().equals(address));
             if (found.isEmpty()) {
                 reply.error("ERR No such client");
             } else {

@@ -25,7 +25,7 @@ final class ClientUnblock {
         } else if (id == Long.MIN_VALUE) {
             reply.error(SessionCommands.NOT_AN_INTEGER);
         } else {
-            Client waiting = client.front().clients().find(id);
+            Client waiting = client.frontend().clients().find(id);
             if (waiting != null && waiting.id() != client.id()) {
                 client.outbox().alone(pending);
                 waiting.loop().loop().execute(() -> waiting.outbox()

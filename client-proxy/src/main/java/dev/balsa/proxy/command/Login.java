@@ -8,7 +8,7 @@ import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.front.Credentials;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.proxy.front.Session;
 import dev.balsa.proxy.route.Pending;
 
@@ -36,7 +36,7 @@ final class Login {
         if (asked == null || isLink(client, asked.user())) {
             return false;
         }
-        Users users = client.front().users();
+        Users users = client.frontend().users();
         return users.authenticate(asked.user(), args.copy(asked.passwordAt())) == null
                 || !asked.named() && users.defaultAccount().user().noPassword();
     }
@@ -60,7 +60,7 @@ final class Login {
         Credentials given = Credentials.of(args);
         if (given == null) {
             reply.error(SessionCommands.SYNTAX_ERROR);
-        } else if (!given.named() && client.front().users().defaultAccount().user().noPassword()) {
+        } else if (!given.named() && client.frontend().users().defaultAccount().user().noPassword()) {
             reply.error(NO_PASSWORD);
         } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0))) {
             reply.ok();
@@ -74,11 +74,11 @@ final class Login {
     }
 
     private static boolean login(Caller client, String user, byte[] password, String command) {
-        Users users = client.front().users();
+        Users users = client.frontend().users();
         Account account = !isLink(client, user) ? users.authenticate(user, password)
-                : client.front().authenticateLink(client.peer(), password);
+                : client.frontend().authenticateLink(client.peer(), password);
         if (account == null) {
-            client.front().denied(Denial.Reason.AUTH, "toplevel", command, user, client.info().strip());
+            client.frontend().denied(Denial.Reason.AUTH, "toplevel", command, user, client.info().strip());
             return false;
         }
         client.session().login(account);
@@ -138,7 +138,7 @@ final class Login {
     }
 
     private static void greeting(Caller client, RespWriter reply) {
-        FrontSettings settings = client.front().settings();
+        FrontendSettings settings = client.frontend().settings();
         reply.map(7);
         reply.entry("server", "redis");
         reply.entry("version", settings.shownVersion());

@@ -39,7 +39,7 @@ public final class SessionCommands {
             case "readwrite" -> readOnly(session, false, reply);
             case "asking" -> asking(session, reply);
             case "monitor" -> monitor(client, pending, reply);
-            case "balsa|track" -> TrackingCommands.front(client, args, reply);
+            case "balsa|track" -> TrackingCommands.frontend(client, args, reply);
             case "reset" -> {
                 client.reset();
                 pending.silent(false);
@@ -75,7 +75,7 @@ public final class SessionCommands {
                 Login.later(client, args, pending);
             }
             case "ping" -> {
-                if (tracking == null || !tracking.servesFront()) {
+                if (tracking == null || !tracking.servesFrontend()) {
                     return false;
                 }
                 TrackingCommands.pong(client, pending);
@@ -128,7 +128,7 @@ public final class SessionCommands {
             reply.error(NOT_AN_INTEGER);
         } else if (index != (int) index) {
             reply.error("ERR value is out of range, value must between -2147483648 and 2147483647");
-        } else if (index < 0 || index >= client.front().settings().databases()) {
+        } else if (index < 0 || index >= client.frontend().settings().databases()) {
             reply.error("ERR DB index is out of range");
         } else {
             client.session().database((int) index);
@@ -142,7 +142,7 @@ public final class SessionCommands {
             pending.silent(true);
         } else {
             client.session().monitors(true);
-            client.front().monitors().add(client);
+            client.frontend().monitors().add(client);
         }
         reply.ok();
     }

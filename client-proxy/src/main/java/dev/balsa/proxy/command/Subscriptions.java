@@ -34,12 +34,12 @@ public final class Subscriptions implements Subscriber {
     private int patternCount;
     private int shardCount;
     /** Decided by the first subscription, for all. */
-    private boolean front;
+    private boolean frontend;
 
     public Subscriptions(Client client, Requests requests) {
         this.client = client;
         this.requests = requests;
-        this.channels = client.front().channels();
+        this.channels = client.frontend().channels();
     }
 
     /** Whether it listens to anything; then a client of RESP2 may say little else. */
@@ -95,7 +95,7 @@ public final class Subscriptions implements Subscriber {
             case "spublish" -> {
                 return publish(ChannelKind.SHARD, entry, args);
             }
-            default -> requests.answer(entry, reply -> PubSubFigures.run(channels, entry, args, reply));
+            default -> requests.answer(entry, reply -> PubSubStats.run(channels, entry, args, reply));
         }
         return true;
     }
@@ -114,8 +114,8 @@ public final class Subscriptions implements Subscriber {
         }
         Set<ChannelName> fresh = new LinkedHashSet<>(asked);
         fresh.removeAll(names.getOrDefault(kind, Set.of()));
-        int max = client.front().settings().subscriptionsMax();
-        if (refusal.isEmpty() && !client.session().isFront() && total() + fresh.size() > max) {
+        int max = client.frontend().settings().subscriptionsMax();
+        if (refusal.isEmpty() && !client.session().isFrontend() && total() + fresh.size() > max) {
             refusal = "ERR a client may have " + max + " subscriptions (client-subscriptions-max)";
         }
         if (!refusal.isEmpty()) {
@@ -124,12 +124,12 @@ public final class Subscriptions implements Subscriber {
             return true;
         }
         if (!any()) {
-            front = client.session().isFront();
+            frontend = client.session().isFrontend();
         }
         boolean established = true;
         for (ChannelName name : fresh) {
-            channels.want(kind, name, front);
-            established &= front || channels.source().isEstablished(kind, name);
+            channels.want(kind, name, frontend);
+            established &= frontend || channels.source().isEstablished(kind, name);
         }
         Pending pending = requests.alone(entry);
         if (established) {
@@ -145,7 +145,7 @@ public final class Subscriptions implements Subscriber {
     private void complete(ChannelKind kind, List<ChannelName> asked, Set<ChannelName> fresh, Pending pending) {
         RespWriter reply = client.loop().writer(client.session().protocol());
         if (client.closed()) {
-            fresh.forEach(name -> channels.unwant(kind, name, front));
+            fresh.forEach(name -> channels.unwant(kind, name, frontend));
         } else {
             Set<ChannelName> mine = names.computeIfAbsent(kind, _ -> new LinkedHashSet<>());
             for (ChannelName name : asked) {
@@ -207,7 +207,7 @@ public final class Subscriptions implements Subscriber {
     private void leave(ChannelKind kind, ChannelName name) {
         counted(kind, -1);
         channels.remove(client.loop().loop(), kind, name, this);
-        channels.unwant(kind, name, front);
+        channels.unwant(kind, name, frontend);
     }
 
     private void counted(ChannelKind kind, int change) {
@@ -237,17 +237,17 @@ public final class Subscriptions implements Subscriber {
     }
 
     @Override
-    public boolean isFront() {
-        return front;
+    public boolean isFrontend() {
+        return frontend;
     }
 
     private boolean publish(ChannelKind kind, CommandEntry entry, Args args) {
         // Who hears of a change must find it; a front has waited already, for the client whose message it is.
-        boolean waits = !client.session().isFront() && !client.outbox().onlyMessagesAwaited();
+        boolean waits = !client.session().isFrontend() && !client.outbox().onlyMessagesAwaited();
         if (waits && !requests.isWithin()) {
             return false;
         }
-        if (client.front().publishesElsewhere()) {
+        if (client.frontend().publishesElsewhere()) {
             return publishElsewhere(kind, entry, args);
         }
         String refusal = kind == ChannelKind.SHARD ? elsewhere(args, 1) : "";
@@ -272,7 +272,7 @@ public final class Subscriptions implements Subscriber {
      * By way of one group's leader, the same for all of a client's messages as long as it leads: they stay in order.
      */
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {
-        SlotMap slots = client.front().view().slots();
+        SlotMap slots = client.frontend().view().slots();
         int slot = kind == ChannelKind.SHARD ? Slots.slot(args, 1) : SlotMap.NONE;
         int group = slot != SlotMap.NONE ? slots.groupOf(slot)
                 : slots.count() == 0 ? SlotMap.NONE : slots.group((int) (client.id() % slots.count()));
@@ -281,7 +281,7 @@ public final class Subscriptions implements Subscriber {
 
     /** The error line for shard channels that do not belong to this node, or not together; else empty. */
     private String elsewhere(Args args, int count) {
-        if (client.session().mode() == Mode.PLAIN || client.session().isFront()) {
+        if (client.session().mode() == Mode.PLAIN || client.session().isFrontend()) {
             return "";
         }
         int slot = Slots.slot(args, 1);
@@ -290,11 +290,11 @@ public final class Subscriptions implements Subscriber {
                 return Router.CROSSSLOT;
             }
         }
-        int group = client.front().view().slots().groupOf(slot);
-        if (group != SlotMap.NONE && client.front().view().leadsHere(group)) {
+        int group = client.frontend().view().slots().groupOf(slot);
+        if (group != SlotMap.NONE && client.frontend().view().leadsHere(group)) {
             return "";
         }
-        String leader = group == SlotMap.NONE ? "" : client.front().view().leaderAddress(group);
+        String leader = group == SlotMap.NONE ? "" : client.frontend().view().leaderAddress(group);
         return leader.isEmpty() ? Router.NOT_SERVED : "MOVED " + slot + " " + leader;
     }
 }

@@ -115,11 +115,11 @@ public final class Tracking implements Tracker {
     private volatile boolean on;
     private volatile boolean brokenRedirect;
     private boolean caching;
-    private boolean front;
+    private boolean frontend;
 
     public Tracking(Client client) {
         this.client = client;
-        this.invalidations = client.front().invalidations();
+        this.invalidations = client.frontend().invalidations();
         this.table = invalidations.table(client.loop().loop());
     }
 
@@ -193,20 +193,20 @@ public final class Tracking implements Tracker {
     }
 
     /** The connection is a link of a process that wants to hear of keys with these prefixes; none: of nothing. */
-    void serveFront(List<byte[]> wanted) {
-        front = !wanted.isEmpty();
-        table.front(this, wanted);
+    void serveFrontend(List<byte[]> wanted) {
+        frontend = !wanted.isEmpty();
+        table.frontend(this, wanted);
     }
 
     /** Whether it is such a link. */
-    boolean servesFront() {
-        return front;
+    boolean servesFrontend() {
+        return frontend;
     }
 
     /** The connection ends. */
     public void end() {
         stop();
-        serveFront(List.of());
+        serveFrontend(List.of());
     }
 
     // -- requests -------------------------------------------------------------------------------------------------
@@ -247,7 +247,7 @@ public final class Tracking implements Tracker {
     }
 
     private boolean runsHere(List<byte[]> keys) {
-        ClusterView view = client.front().view();
+        ClusterView view = client.frontend().view();
         int group = keys.isEmpty() ? view.slots().single()
                 : view.slots().groupOf(Slots.slot(keys.getFirst(), 0, keys.getFirst().length));
         return view.leadsHere(group);
@@ -329,7 +329,7 @@ public final class Tracking implements Tracker {
     public void readUntracked(List<byte[]> keys) {
         if (remembers()) {
             keys.forEach(key -> table.remember(this, key));
-            tellEach(keys);
+            invalidateEach(keys);
         }
     }
 
@@ -351,27 +351,27 @@ public final class Tracking implements Tracker {
         while (first != null && first.place < client.outbox().firstPlace()) {
             inFlight.removeFirst();
             if (first.allInvalid) {
-                tell(null);
+                invalidate(null);
             }
             List<byte[]> invalid = first.invalid;
             for (byte[] key : first.read) {
                 if (remembers()) {
                     table.answered(this, key, first.told);
                 }
-                if (!isHeard(key)) {
+                if (!isTracked(key)) {
                     invalid.add(key);
                 }
             }
-            tellEach(invalid);
+            invalidateEach(invalid);
             first = inFlight.peekFirst();
         }
     }
 
     /** Whether a change of the key would be heard of. */
-    private boolean isHeard(byte[] key) {
-        ClusterView view = client.front().view();
+    private boolean isTracked(byte[] key) {
+        ClusterView view = client.frontend().view();
         int group = view.slots().groupOf(Slots.slot(key, 0, key.length));
-        return view.leadsHere(group) || invalidations.source().hears(view.leaderAddress(group));
+        return view.leadsHere(group) || invalidations.source().onSubscribed(view.leaderAddress(group));
     }
 
     // -- what is no longer good -----------------------------------------------------------------------------------
@@ -393,8 +393,8 @@ public final class Tracking implements Tracker {
 
     @Override
     public void invalid(List<byte[]> keys, long changer) {
-        if (front) {
-            push(client, frontMessage(keys, changer));
+        if (frontend) {
+            push(client, frontendMessage(keys, changer));
             return;
         }
         Waiting waiting = client.waiting();
@@ -414,11 +414,11 @@ public final class Tracking implements Tracker {
             }
         }
         if (!now.isEmpty()) {
-            tell(now);
+            invalidate(now);
         }
         if (!soon.isEmpty()) {
             // What has changed them may have been the client's own command: then its reply is on its way, too.
-            client.loop().loop().execute(() -> tellEach(soon));
+            client.loop().loop().execute(() -> invalidateEach(soon));
         }
     }
 
@@ -432,8 +432,8 @@ public final class Tracking implements Tracker {
 
     @Override
     public void allInvalid() {
-        if (front) {
-            push(client, frontMessage(null, 0));
+        if (frontend) {
+            push(client, frontendMessage(null, 0));
             return;
         }
         inFlight.forEach(one -> one.told = true);
@@ -442,13 +442,13 @@ public final class Tracking implements Tracker {
             last.allInvalid = true;
             return;
         }
-        tell(null);
+        invalidate(null);
         for (InFlight one : inFlight) {
             one.invalid.addAll(one.read);
         }
     }
 
-    private static byte[] frontMessage(@Nullable List<byte[]> keys, long changer) {
+    private static byte[] frontendMessage(@Nullable List<byte[]> keys, long changer) {
         RespWriter out = new RespWriter(64).protocol(3);
         out.push(3);
         out.bulk("invalidate");
@@ -467,18 +467,18 @@ public final class Tracking implements Tracker {
     }
 
     /** As Redis does: one message for each key, or with BCAST one for all. */
-    private void tellEach(List<byte[]> keys) {
+    private void invalidateEach(List<byte[]> keys) {
         if (options.bcast() && !keys.isEmpty()) {
-            tell(keys);
+            invalidate(keys);
         } else {
-            keys.forEach(key -> tell(List.of(key)));
+            keys.forEach(key -> invalidate(List.of(key)));
         }
     }
 
     /** @param keys null: all */
-    private void tell(@Nullable List<byte[]> keys) {
+    private void invalidate(@Nullable List<byte[]> keys) {
         long redirect = options.redirect();
-        Client target = redirect == 0 ? client : client.front().clients().find(redirect);
+        Client target = redirect == 0 ? client : client.frontend().clients().find(redirect);
         if (target == null || target.leaves()) {
             brokenRedirect = true;
             if (client.session().protocol() > 2) {
@@ -521,13 +521,13 @@ public final class Tracking implements Tracker {
     }
 
     private static void push(Client target, byte[] message) {
-        target.outbox().handOver(message);
+        target.outbox().pushFromAnyThread(message);
     }
 
     @Override
     public void send() {
         long redirect = options.redirect();
-        Client target = redirect == 0 ? client : client.front().clients().find(redirect);
+        Client target = redirect == 0 ? client : client.frontend().clients().find(redirect);
         if (target != null && !target.closed() && target.loop() == client.loop()) {
             target.outbox().flush();
         }

@@ -51,7 +51,7 @@ final class TrackingCommands {
         } else {
             client.tracking().start(request.options(), request.prefixes);
             client.outbox().alone(pending);
-            client.front().invalidations().source().whenEstablished(() -> answerLater(client, pending, "+OK\r\n"));
+            client.frontend().invalidations().source().whenEstablished(() -> answerLater(client, pending, "+OK\r\n"));
             return;
         }
         pending.reply(reply.array(), 0, reply.length());
@@ -68,7 +68,7 @@ final class TrackingCommands {
                 if (request.redirect == Long.MIN_VALUE) {
                     return SessionCommands.NOT_AN_INTEGER;
                 }
-                if (client.front().clients().find(request.redirect) == null) {
+                if (client.frontend().clients().find(request.redirect) == null) {
                     return "ERR The client ID you want redirect to does not exist";
                 }
             } else if (args.is(i, "BCAST")) {
@@ -225,8 +225,8 @@ final class TrackingCommands {
      * BALSA TRACK [prefix ...]: the process behind the link wants to hear of keys with these prefixes; none: of
      * nothing.
      */
-    static void front(Caller client, Args args, RespWriter reply) {
-        if (!client.session().isFront()) {
+    static void frontend(Caller client, Args args, RespWriter reply) {
+        if (!client.session().isFrontend()) {
             reply.error("ERR BALSA TRACK is for nodes and proxies");
             return;
         }
@@ -234,7 +234,7 @@ final class TrackingCommands {
         for (int i = 2; i < args.count(); i++) {
             prefixes.add(args.copy(i));
         }
-        client.tracking().serveFront(prefixes);
+        client.tracking().serveFrontend(prefixes);
         reply.ok();
     }
 }

@@ -32,7 +32,7 @@ public final class UserChanges {
 
     /** Executes the command and answers {@code pending}. */
     public static void run(Client client, Pending pending, Args args) {
-        Users users = client.front().users();
+        Users users = client.frontend().users();
         List<String> words = words(args);
         switch (pending.entry().name()) {
             case "acl|setuser" -> new Attempt(client, pending, () -> users.planSet(
@@ -57,14 +57,14 @@ public final class UserChanges {
      */
     static void catchUp(Client client, Pending pending, Runnable then) {
         Args command = Args.of("BALSA", "GETUSERS");
-        CommandEntry entry = client.front().commands().find(command);
+        CommandEntry entry = client.frontend().commands().find(command);
         if (entry == null) {
             then.run();
             return;
         }
         GroupCall.send(client.loop().router(Mode.PLAIN), pending, GROUP, entry, command, reply -> {
             if (RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items)) {
-                client.front().users().take(Definition.of(items));
+                client.frontend().users().take(Definition.of(items));
             }
             then.run();
         });
@@ -105,7 +105,7 @@ public final class UserChanges {
                 words.add(rules);
             });
             Args command = Args.of(words.toArray(new String[0]));
-            CommandEntry entry = client.front().commands().find(command);
+            CommandEntry entry = client.frontend().commands().find(command);
             if (entry == null) {
                 router().fail(pending, "ERR this cluster does not know users yet");
                 return;
@@ -116,7 +116,7 @@ public final class UserChanges {
         private void written(Plan.Change change, byte[] reply) {
             List<RespReply> items = RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> all) ? all
                     : List.of();
-            client.front().users().take(Definition.of(items.subList(1, items.size())));
+            client.frontend().users().take(Definition.of(items.subList(1, items.size())));
             if (!(items.getFirst() instanceof RespReply.Int(long done)) || done == 0) {
                 start();
                 return;

@@ -3,7 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -16,7 +16,7 @@ import dev.balsa.proxy.flow.RepliesInOrder;
 import dev.balsa.proxy.flow.ReplyFlow;
 import dev.balsa.proxy.flow.ReplyRing;
 import dev.balsa.proxy.flow.Submissions;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.front.LoopState;
 import dev.balsa.proxy.front.Outbox;
 import dev.balsa.proxy.front.Rejections;
@@ -42,7 +42,7 @@ final class Answers implements Outbox {
     private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
     private final Connection client;
-    private final Front front;
+    private final Frontend frontend;
     private final LoopState loop;
     private final Router router;
     private final OutputBuffer output;
@@ -74,11 +74,11 @@ final class Answers implements Outbox {
 
     Answers(Connection client, Router router, OutputBuffer output) {
         this.client = client;
-        this.front = client.front();
+        this.frontend = client.frontend();
         this.loop = client.loop();
         this.router = router;
         this.output = output;
-        this.flow = new ReplyFlow(front, loop, client.peer(), output);
+        this.flow = new ReplyFlow(frontend, loop, client.peer(), output);
         this.replies = new RepliesInOrder(client.peer(), loop, ring, output, flow, this::sent);
         this.submissions = new Submissions(router, client.session(), loop.loop(), ring);
     }
@@ -120,7 +120,7 @@ final class Answers implements Outbox {
         exclusive = pending;
         waiting = pending;
         waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
-        front.clients().blocked(1);
+        frontend.clients().blocked(1);
     }
 
     /** Whether the client waits in a blocking command, as far as is known here. Any thread. */
@@ -158,7 +158,7 @@ final class Answers implements Outbox {
             waiting = null;
             waitingFor = null;
             lostRight = null;
-            front.clients().blocked(-1);
+            frontend.clients().blocked(-1);
             Consumer<Boolean> heard = onUnblocked;
             onUnblocked = _ -> {};
             heard.accept(unblocked);
@@ -208,7 +208,7 @@ final class Answers implements Outbox {
 
     /** Whether nothing more may be executed before something was answered or read. */
     boolean full() {
-        return submissions.anyRefused() || exclusive != null || ring.size() >= front.settings().unansweredMax()
+        return submissions.anyRefused() || exclusive != null || ring.size() >= frontend.settings().unansweredMax()
                 || flow.isFull(ring.size());
     }
 
@@ -220,7 +220,7 @@ final class Answers implements Outbox {
             loop.stats().rejected(pending.entry().index());
             byte[] line = ("-" + lostRight + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
             waitedFor(pending, true);
-            front.stats().error(line, 0, line.length);
+            frontend.stats().error(line, 0, line.length);
             send(pending, line, 0, line.length);
             return;
         }
@@ -236,7 +236,7 @@ final class Answers implements Outbox {
             waitedFor(pending, isUnblocked(pending, bytes, offset, length));
         }
         if (error) {
-            front.stats().error(bytes, offset, length);
+            frontend.stats().error(bytes, offset, length);
             if (pending.script() != KnownScripts.NONE && bytes[offset + 1] == 'N') {
                 // NOSCRIPT, as a rule.
                 loop.scripts().forget(pending.script());
@@ -332,12 +332,12 @@ final class Answers implements Outbox {
             // XREAD comes back with ids in the place of $.
             waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
         }
-        if (why instanceof Refusal.Moving moving && client.session().isFront() && !client.closed()) {
+        if (why instanceof Refusal.Moving moving && client.session().isFrontend() && !client.closed()) {
             // Other clients of that front must not wait with this one.
             router.fail(pending, moving.line());
             return;
         }
-        if (client.closed() || !router.refused(pending, why, args, client.session().isFront())) {
+        if (client.closed() || !router.refused(pending, why, args, client.session().isFrontend())) {
             if (answered(pending)) {
                 submissions.keep(pending, why, args);
                 exclusive = alone ? pending : exclusive;
@@ -348,9 +348,9 @@ final class Answers implements Outbox {
     @Override
     public void unknown(Pending pending, String reason) {
         waitedFor(pending, false);
-        if (client.session().isFront() && !client.closed() && !pending.hasBegun()) {
+        if (client.session().isFrontend() && !client.closed() && !pending.hasBegun()) {
             // Behind a front are many clients: it closes the connection of the one whose command it was.
-            router.fail(pending, FrontWords.UNKNOWN);
+            router.fail(pending, InternalCommands.UNKNOWN);
             return;
         }
         if (!answered(pending)) {
@@ -420,7 +420,7 @@ final class Answers implements Outbox {
     }
 
     @Override
-    public void handOver(byte[] bytes) {
+    public void pushFromAnyThread(byte[] bytes) {
         if (loop.loop().inEventLoop()) {
             push(bytes, 0, bytes.length);
         } else {

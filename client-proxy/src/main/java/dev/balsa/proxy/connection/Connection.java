@@ -8,12 +8,12 @@ import dev.balsa.proxy.backend.Request.Unblock;
 import dev.balsa.proxy.command.Caller;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.flow.OutputBuffer;
-import dev.balsa.proxy.front.Access;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.AccessCheck;
+import dev.balsa.proxy.front.ClientIdentity;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.front.LoopMember;
 import dev.balsa.proxy.front.LoopState;
 import dev.balsa.proxy.front.Outbox;
-import dev.balsa.proxy.front.Peer;
 import dev.balsa.proxy.front.Session;
 import dev.balsa.proxy.front.Waiting;
 import dev.balsa.proxy.route.KeyNames;
@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A client's connection: requests in, replies out in the order of the requests.
  *
- * <p>Here is its life. {@link Input} is what it says, {@link Execution} brings it to who serves it, and {@link Answers}
- * is the way back, flushed once per turn of the loop.
+ * <p>Here is its life. {@link Input} is what it says, {@link RequestDispatcher} brings it to who serves it, and
+ * {@link Answers} is the way back, flushed once per turn of the loop.
  *
  * <p>Owned by its event loop.
  */
@@ -57,13 +57,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     /** So long who has begun a long request may say nothing while others wait for its memory. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Front front;
+    private final Frontend frontend;
     private final LoopState loop;
     private final Session session;
-    private final Peer peer;
+    private final ClientIdentity peer;
     private final boolean tls;
     private final Answers answers;
-    private final Execution execution;
+    private final RequestDispatcher execution;
     private final Input input;
 
     private long lastActiveNanos;
@@ -83,16 +83,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private boolean ended;
     private volatile @Nullable Tracking tracking;
 
-    Connection(Front front, Mode mode, LoopState loop, Peer peer) {
-        this.front = front;
+    Connection(Frontend frontend, Mode mode, LoopState loop, ClientIdentity peer) {
+        this.frontend = frontend;
         this.loop = loop;
         this.peer = peer;
         this.tls = peer.hasTls();
-        this.session = new Session(mode, peer.isLocal(), front.users());
+        this.session = new Session(mode, peer.isLocal(), frontend.users());
         Router router = loop.router(mode);
         this.answers = new Answers(
-                this, router, new OutputBuffer(peer.channel(), front.settings(), loop.stats(), session));
-        this.execution = new Execution(this, router, answers);
+                this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
+        this.execution = new RequestDispatcher(this, router, answers);
         this.input = new Input(this, execution, answers);
         this.lastActiveNanos = peer.openedNanos();
     }
@@ -103,7 +103,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     public void handlerAdded(ChannelHandlerContext ctx) {
         loop.opened(this);
         book(memoryBytes());
-        front.clients().add(this);
+        frontend.clients().add(this);
     }
 
     @Override
@@ -146,14 +146,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         long now = memoryBytes();
         if (Math.abs(now - bookedBytes) >= BOOKED_STEP_BYTES && !closed && !evicted) {
             book(now);
-            if (front.clientMemory().isExceeded()) {
-                loop.evictLargest(front.clientMemory());
+            if (frontend.clientMemory().isExceeded()) {
+                loop.evictLargest(frontend.clientMemory());
             }
         }
     }
 
     private void book(long bytes) {
-        front.clientMemory().add(bytes - bookedBytes);
+        frontend.clientMemory().add(bytes - bookedBytes);
         bookedBytes = bytes;
     }
 
@@ -165,7 +165,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     /** Not with CLIENT NO-EVICT, and not if it is a front, whose connection is not its alone. */
     @Override
     public boolean mayBeEvicted() {
-        return !evicted && !session.noEvict() && !session.isFront();
+        return !evicted && !session.noEvict() && !session.isFrontend();
     }
 
     @Override
@@ -248,9 +248,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     /** Whether {@code timeout} closes it. As with Redis not who waits for something that others do. */
     private boolean isIdle(long nowNanos) {
-        int timeoutSeconds = front.settings().timeoutSeconds();
+        int timeoutSeconds = frontend.settings().timeoutSeconds();
         return timeoutSeconds > 0 && nowNanos - lastActiveNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)
-                && answers.unanswered() == 0 && !session.listens() && !session.monitors() && !session.isFront();
+                && answers.unanswered() == 0 && !session.listens() && !session.monitors() && !session.isFrontend();
     }
 
     /** Whether a client that is to go has left what it is still to get. */
@@ -334,11 +334,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
             tracking.end();
         }
         loop.closed(this);
-        front.clients().remove(this);
+        frontend.clients().remove(this);
         if (session.monitors()) {
-            front.monitors().remove(this);
+            frontend.monitors().remove(this);
         }
-        front.clients().leave();
+        frontend.clients().leave();
         answers.close();
     }
 
@@ -358,7 +358,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     // -- for others ---------------------------------------------------------------------------------------------
 
     @Override
-    public Peer peer() {
+    public ClientIdentity peer() {
         return peer;
     }
 
@@ -368,8 +368,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     }
 
     @Override
-    public Front front() {
-        return front;
+    public Frontend frontend() {
+        return frontend;
     }
 
     @Override
@@ -406,7 +406,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return answers;
     }
 
-    Execution execution() {
+    RequestDispatcher execution() {
         return execution;
     }
 
@@ -438,7 +438,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     public void reset() {
         execution.transactions().end();
         session.monitors(false);
-        front.monitors().remove(this);
+        frontend.monitors().remove(this);
         execution.subscriptions().end();
         if (tracking != null) {
             tracking.stop();
@@ -449,7 +449,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     @Override
     public void takeLeave() {
-        loop.loop().execute(() -> ProcessEnd.look(this));
+        loop.loop().execute(() -> ProcessEnd.closeIfIdle(this));
     }
 
     @Override
@@ -471,7 +471,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     /** Who has lost the right to what it waits for is told so, and takes nothing from others any more. */
     private void waitOnlyIfAllowed() {
         Waiting command = answers.waitingFor();
-        String denied = command == null ? null : Access.denied(this, command.entry(), command.args());
+        String denied = command == null ? null : AccessCheck.denied(this, command.entry(), command.args());
         if (denied != null) {
             answers.refuseWaiting(denied);
         }

@@ -12,8 +12,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a client says. {@link Execution} takes every complete request of a read; what has to wait stays undecoded in the
- * {@link ByteQueue} and nothing more is read until it can go on. Owned by the connection's loop.
+ * What a client says. {@link RequestDispatcher} takes every complete request of a read; what has to wait stays
+ * undecoded in the {@link ByteQueue} and nothing more is read until it can go on. Owned by the connection's loop.
  */
 final class Input {
     /** So much is read ahead of a blocking command. */
@@ -22,7 +22,7 @@ final class Input {
 
     private final Connection client;
     private final LoopState loop;
-    private final Execution execution;
+    private final RequestDispatcher execution;
     private final Answers answers;
     private final RespDecoder decoder;
     private final ByteQueue queue = new ByteQueue();
@@ -36,14 +36,14 @@ final class Input {
     /** Whether the queue may have complete requests that were not looked at, because something was to happen first. */
     private boolean held;
 
-    Input(Connection client, Execution execution, Answers answers) {
+    Input(Connection client, RequestDispatcher execution, Answers answers) {
         this.client = client;
         this.loop = client.loop();
         this.execution = execution;
         this.answers = answers;
-        this.decoder = new RespDecoder(client.front().settings().requestLimits());
+        this.decoder = new RespDecoder(client.frontend().settings().requestLimits());
         this.ahead = new ReadAhead(loop.loop(), answers.output(), client::markDirty);
-        this.memory = client.front().requestMemory(client.session().mode());
+        this.memory = client.frontend().requestMemory(client.session().mode());
         this.share = new RequestShare(memory);
         sessionChanged();
     }
@@ -54,7 +54,7 @@ final class Input {
     }
 
     void received(ByteBuf bytes) {
-        if (ahead.takes()) {
+        if (ahead.isBuffering()) {
             ahead.append(bytes, client.peer().channel().alloc());
             goOn();
         } else if (queue.isEmpty() && !stopped()) {

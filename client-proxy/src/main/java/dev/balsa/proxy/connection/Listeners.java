@@ -3,7 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import io.netty.channel.EventLoopGroup;
@@ -25,7 +25,7 @@ public final class Listeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
     private final List<String> bind;
-    private final Front front;
+    private final Frontend frontend;
     private final EventLoopGroup loops;
     private final Tls tls;
     private final List<RespServer> always = new ArrayList<>();
@@ -39,9 +39,9 @@ public final class Listeners implements AutoCloseable {
      * @param bind addresses; {@code *} is every one; a leading minus: leave it out if it is not there
      * @param tls the certificates; closed with the ports
      */
-    public Listeners(List<String> bind, Front front, EventLoopGroup loops, Tls tls) {
+    public Listeners(List<String> bind, Frontend frontend, EventLoopGroup loops, Tls tls) {
         this.bind = List.copyOf(bind);
-        this.front = front;
+        this.frontend = frontend;
         this.loops = loops;
         this.tls = tls;
     }
@@ -60,7 +60,7 @@ public final class Listeners implements AutoCloseable {
 
     /** Opens a socket in the file system, which stays until {@link #close}. */
     public synchronized void open(SocketFile file) throws IOException {
-        always.add(RespServer.listen(front, file, loops));
+        always.add(RespServer.listen(frontend, file, loops));
         socket = file.file();
     }
 
@@ -146,7 +146,7 @@ public final class Listeners implements AutoCloseable {
         List<RespServer> opened = new ArrayList<>();
         for (String name : bind) {
             try {
-                opened.add(RespServer.listen(front, mode, Bind.at(name, port), loops, by));
+                opened.add(RespServer.listen(frontend, mode, Bind.at(name, port), loops, by));
             } catch (IOException e) {
                 if (!Bind.isOptional(name)) {
                     close(opened);

@@ -14,14 +14,14 @@ final class ProcessEnd {
     private ProcessEnd() {}
 
     /** Closes the connection if it is time to: between two replies. */
-    static void look(Connection client) {
+    static void closeIfIdle(Connection client) {
         if (client.closed() || client.leaves()) {
             return;
         }
         if (client.answers().isBlocked() || NEVER_ANSWERED.contains(client.lastCommand())) {
             // None is owed an answer.
             client.kill();
-        } else if (!client.session().isFront()) {
+        } else if (!client.session().isFrontend()) {
             client.closeWhenAnswered();
         } else if (client.answers().unanswered() == 0 && System.nanoTime() - client.lastActiveNanos() > QUIET_NANOS) {
             // Not before: clients of another process stand behind it, and lose their connections with a request that

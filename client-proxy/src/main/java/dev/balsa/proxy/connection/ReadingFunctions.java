@@ -44,7 +44,7 @@ final class ReadingFunctions implements ReplySink {
 
     private void ask(int group) {
         Args list = Args.of("FUNCTION", "LIST");
-        CommandEntry entry = client.front().commands().find(list);
+        CommandEntry entry = client.frontend().commands().find(list);
         Backend backend = router.backendOf(group);
         if (!asked && entry != null && backend != null) {
             asked = true;

@@ -1,10 +1,10 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.front.ClientIdentity;
 import dev.balsa.proxy.front.ClientRegistry;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.front.LoopState;
-import dev.balsa.proxy.front.Peer;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.transport.IoTransport;
 import io.netty.bootstrap.ServerBootstrap;
@@ -54,20 +54,20 @@ public final class RespServer implements AutoCloseable {
      * @param loops for this port and its connections; shared with others, closed by the caller. Epoll or NIO
      * @throws IOException if the address cannot be bound; the message names it
      */
-    public static RespServer listen(Front front, Mode mode, InetSocketAddress address, EventLoopGroup loops)
+    public static RespServer listen(Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops)
             throws IOException {
-        return listen(front, mode, address, loops, null);
+        return listen(frontend, mode, address, loops, null);
     }
 
     /**
-     * As {@link #listen(Front, Mode, InetSocketAddress, EventLoopGroup)}.
+     * As {@link #listen(Frontend, Mode, InetSocketAddress, EventLoopGroup)}.
      *
      * @param tls null: in the clear
      */
     public static RespServer listen(
-            Front front, Mode mode, InetSocketAddress address, EventLoopGroup loops, Tls.@Nullable Accepting tls)
+            Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops, Tls.@Nullable Accepting tls)
             throws IOException {
-        ServerBootstrap bootstrap = bootstrap(front, loops, client -> accept(front, mode, client, tls, ""))
+        ServerBootstrap bootstrap = bootstrap(frontend, loops, client -> accept(frontend, mode, client, tls, ""))
                 .channel(IoTransport.of(loops).listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -80,12 +80,12 @@ public final class RespServer implements AutoCloseable {
     }
 
     /** Listens on a socket in the file system. @throws IOException if that cannot be; the message names it */
-    static RespServer listen(Front front, SocketFile socket, EventLoopGroup loops) throws IOException {
+    static RespServer listen(Frontend frontend, SocketFile socket, EventLoopGroup loops) throws IOException {
         IoTransport transport = IoTransport.of(loops);
         try {
             socket.clear();
-            ChannelFuture bound = bootstrap(front, loops,
-                    client -> accept(front, Mode.PLAIN, client, null, socket.shown()))
+            ChannelFuture bound = bootstrap(frontend, loops,
+                    client -> accept(frontend, Mode.PLAIN, client, null, socket.shown()))
                     .channel(socket.listening(transport))
                     .childOption(ChannelOption.ALLOW_HALF_CLOSURE, transport != IoTransport.NIO)
                     .bind(socket.address(transport))
@@ -100,10 +100,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    private static ServerBootstrap bootstrap(Front front, EventLoopGroup loops, Consumer<Channel> accept) {
+    private static ServerBootstrap bootstrap(Frontend frontend, EventLoopGroup loops, Consumer<Channel> accept) {
         return new ServerBootstrap()
                 .group(loops)
-                .option(ChannelOption.SO_BACKLOG, front.settings().tcpBacklog())
+                .option(ChannelOption.SO_BACKLOG, frontend.settings().tcpBacklog())
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator()
                         .respectMaybeMoreData(false)
                         .maxMessagesPerRead(ACCEPTED_MAX))
@@ -119,17 +119,17 @@ public final class RespServer implements AutoCloseable {
      * Serves a client that has come by another way. Whatever stands in its pipeline takes and gives bytes of RESP. On
      * the client's loop.
      */
-    public static void join(Front front, Channel client) {
-        accept(front, Mode.PLAIN, client, null, "");
+    public static void join(Frontend frontend, Channel client) {
+        accept(frontend, Mode.PLAIN, client, null, "");
     }
 
     /** @param file of the socket; empty: it is a port */
-    private static void accept(Front front, Mode mode, Channel client, Tls.@Nullable Accepting tls, String file) {
-        front.stats().connectionReceived();
-        int max = front.settings().maxclients();
-        boolean full = !front.clients().enter(max);
-        if (full && (mode == Mode.PLAIN || !front.clients().enter(max + LINKS_KEPT))) {
-            front.stats().connectionRejected();
+    private static void accept(Frontend frontend, Mode mode, Channel client, Tls.@Nullable Accepting tls, String file) {
+        frontend.stats().connectionReceived();
+        int max = frontend.settings().maxclients();
+        boolean full = !frontend.clients().enter(max);
+        if (full && (mode == Mode.PLAIN || !frontend.clients().enter(max + LINKS_KEPT))) {
+            frontend.stats().connectionRejected();
             log.debug("refusing {}: maxclients is reached", client.remoteAddress());
             if (tls != null) {
                 // No handshake was made, so nothing can be said; as with Redis.
@@ -142,22 +142,22 @@ public final class RespServer implements AutoCloseable {
             return;
         }
         if (file.isEmpty()) {
-            IoTransport.keepAlive(client, front.settings().keepaliveSeconds());
+            IoTransport.keepAlive(client, frontend.settings().keepaliveSeconds());
         }
-        boolean keptOut = file.isEmpty() && front.keepsOut(client);
+        boolean keptOut = file.isEmpty() && frontend.keepsOut(client);
         if (tls != null) {
             client.pipeline().addLast(tls.handler(client), new HandshakeWatch());
         }
         if (keptOut && mode == Mode.PLAIN) {
-            front.stats().connectionRejected();
-            front.clients().leave();
+            frontend.stats().connectionRejected();
+            frontend.clients().leave();
             ProtectedMode.refuse(client);
             return;
         }
-        LoopState loop = front.loop(client.eventLoop());
-        long id = front.clients().nextId();
-        Connection connection = new Connection(front, mode, loop, file.isEmpty() ? Peer.of(id, client)
-                : new Peer(id, client, file, file, System.nanoTime()));
+        LoopState loop = frontend.loop(client.eventLoop());
+        long id = frontend.clients().nextId();
+        Connection connection = new Connection(frontend, mode, loop, file.isEmpty() ? ClientIdentity.of(id, client)
+                : new ClientIdentity(id, client, file, file, System.nanoTime()));
         if (full || keptOut) {
             connection.session().stranger(full ? TOO_MANY : ProtectedMode.DENIED);
         }

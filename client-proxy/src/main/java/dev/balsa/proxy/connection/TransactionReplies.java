@@ -3,7 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proxy.front.LoopState;
-import dev.balsa.proxy.route.HeardReplies;
+import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 
@@ -11,7 +11,7 @@ import dev.balsa.proxy.route.ReplySink;
  * Counts the commands that a group has carried out as one transaction, each by its own name. Their time is known only
  * as a whole: each has the same part of it. Used once.
  */
-final class TransactionReplies extends HeardReplies {
+final class TransactionReplies extends ForwardingReplySink {
     private final LoopState loop;
     private final int[] commands;
 

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.front.Peer;
+import dev.balsa.proxy.front.ClientIdentity;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -24,7 +24,7 @@ final class WebRequests {
     }
 
     /** Says so in the log, once a minute at most. */
-    static void warn(Peer from) {
+    static void warn(ClientIdentity from) {
         long now = System.nanoTime();
         long said = saidNanos.get();
         if (now - said >= SILENCE_NANOS && saidNanos.compareAndSet(said, now)) {

@@ -19,7 +19,7 @@ public final class MetricsText {
     private String family = "";
 
     /** Begins a family: its samples follow. */
-    MetricsText begin(Figure.Family next) {
+    MetricsText begin(Metric.Family next) {
         family = next.name();
         text.append("# HELP ").append(family).append(' ');
         escape(next.help(), false);
@@ -28,14 +28,14 @@ public final class MetricsText {
     }
 
     /** A table of figures. */
-    public <S> void all(List<Figure<S>> table, S source) {
+    public <S> void all(List<Metric<S>> table, S source) {
         table.forEach(figure -> figure.metrics(source, this));
     }
 
     /** A family for each of the figures that several things have. */
-    public <T> void each(List<Figure<T>> table, List<T> things, Function<T, String[]> labels) {
-        for (Figure<T> figure : table) {
-            Figure.Family next = figure.family();
+    public <T> void each(List<Metric<T>> table, List<T> things, Function<T, String[]> labels) {
+        for (Metric<T> figure : table) {
+            Metric.Family next = figure.family();
             if (next != null) {
                 begin(next);
                 for (T thing : things) {

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.flow;
 
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.proxy.front.LoopStats;
 import dev.balsa.proxy.front.Session;
 import io.netty.buffer.ByteBuf;
@@ -16,7 +16,7 @@ public final class OutputBuffer {
     private static final int WRITE_BYTES = 256 << 10;
 
     private final Channel channel;
-    private final FrontSettings settings;
+    private final FrontendSettings settings;
     private final LoopStats stats;
     private final Session session;
     private @Nullable ByteBuf collected;
@@ -26,7 +26,7 @@ public final class OutputBuffer {
     private boolean unflushed;
     private boolean ended;
 
-    public OutputBuffer(Channel channel, FrontSettings settings, LoopStats stats, Session session) {
+    public OutputBuffer(Channel channel, FrontendSettings settings, LoopStats stats, Session session) {
         this.channel = channel;
         this.settings = settings;
         this.stats = stats;
@@ -157,12 +157,12 @@ public final class OutputBuffer {
 
     /** Whether client-output-buffer-limit says that the client must go. */
     boolean tooMuch() {
-        FrontSettings.OutputLimit limit = session.listens() ? settings.messagesLimit() : null;
+        FrontendSettings.OutputLimit limit = session.listens() ? settings.messagesLimit() : null;
         long hard = limit != null ? limit.hardBytes() : settings.outputHardLimitBytes();
         long soft = limit != null ? limit.softBytes() : settings.outputSoftLimitBytes();
         int softSeconds = limit != null ? limit.softSeconds() : settings.outputSoftSeconds();
         // All listeners behind a front would lose messages unawares; the memory for replies bounds its link.
-        if (hard == 0 && soft == 0 || limit != null && session.isFront()) {
+        if (hard == 0 && soft == 0 || limit != null && session.isFrontend()) {
             return false;
         }
         long bytes = bytes();

@@ -39,19 +39,19 @@ public final class ReadAhead {
         if (!on && !looking && output.hasUnsent()) {
             looking = true;
             taken = output.taken();
-            var _ = loop.schedule(this::look, MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::tick, MOMENT_MILLIS, TimeUnit.MILLISECONDS);
         }
         return on;
     }
 
-    private void look() {
+    private void tick() {
         looking = false;
         on = output.hasUnsent() && output.taken() == taken;
         onLook.run();
     }
 
     /** Whether what arrives now has to wait here. */
-    public boolean takes() {
+    public boolean isBuffering() {
         return on || !requests.isEmpty();
     }
 

@@ -2,8 +2,8 @@ package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.front.ClientIdentity;
 import dev.balsa.proxy.front.LoopState;
-import dev.balsa.proxy.front.Peer;
 import dev.balsa.proxy.route.Pending;
 
 /**
@@ -12,7 +12,7 @@ import dev.balsa.proxy.route.Pending;
  * the end of a reply of which a part was sent. Owned by the connection's loop.
  */
 public final class RepliesInOrder {
-    private final Peer peer;
+    private final ClientIdentity peer;
     private final LoopState loop;
     private final ReplyRing ring;
     private final OutputBuffer output;
@@ -23,7 +23,7 @@ public final class RepliesInOrder {
 
     /** @param onSent called after each reply, before the next one */
     public RepliesInOrder(
-            Peer peer, LoopState loop, ReplyRing ring, OutputBuffer output, ReplyFlow flow, Runnable onSent) {
+            ClientIdentity peer, LoopState loop, ReplyRing ring, OutputBuffer output, ReplyFlow flow, Runnable onSent) {
         this.peer = peer;
         this.loop = loop;
         this.ring = ring;
@@ -56,7 +56,7 @@ public final class RepliesInOrder {
         } else {
             pending.keepPart(bytes, offset, sent);
             output.waiting(sent);
-            if (rest.isUnderWay() && flow.hasRoom()) {
+            if (rest.isUnderWay() && flow.hasCapacity()) {
                 next(pending, rest);
             }
         }
@@ -121,7 +121,7 @@ public final class RepliesInOrder {
         }
         Pending first = ring.at(ring.head());
         Request.Rest rest = first.rest();
-        if (rest != null && (peer.channel().isWritable() || rest.isUnderWay() && flow.hasRoom())) {
+        if (rest != null && (peer.channel().isWritable() || rest.isUnderWay() && flow.hasCapacity())) {
             next(first, rest);
         }
     }

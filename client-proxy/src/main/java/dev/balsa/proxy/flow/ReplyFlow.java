@@ -1,9 +1,9 @@
 package dev.balsa.proxy.flow;
 
 import dev.balsa.proxy.buffer.ReplyMemory;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.ClientIdentity;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.front.LoopState;
-import dev.balsa.proxy.front.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +30,9 @@ public final class ReplyFlow {
     /** So much of a reply that is on its way is taken before the client reads it. */
     private static final int AHEAD_MAX_BYTES = 1 << 20;
 
-    private final Front front;
+    private final Frontend frontend;
     private final LoopState loop;
-    private final Peer peer;
+    private final ClientIdentity peer;
     private final OutputBuffer output;
     /** The size of a large reply: the largest of late, forgotten by one part in 16 with each reply. */
     private int expectedBytes = EXPECTED_FIRST_BYTES;
@@ -40,8 +40,8 @@ public final class ReplyFlow {
     private long bookedBytes;
     private boolean cut;
 
-    public ReplyFlow(Front front, LoopState loop, Peer peer, OutputBuffer output) {
-        this.front = front;
+    public ReplyFlow(Frontend frontend, LoopState loop, ClientIdentity peer, OutputBuffer output) {
+        this.frontend = frontend;
         this.loop = loop;
         this.peer = peer;
         this.output = output;
@@ -50,13 +50,13 @@ public final class ReplyFlow {
     /** Whether no more requests are to be taken, with {@code unanswered} of them under way. */
     public boolean isFull(int unanswered) {
         long expected = (long) unanswered * expectedBytes;
-        long unread = !output.isLarge() || front.settings().outputLimited() ? 0 : output.bytes();
-        return expected + unread > front.replyMemory().windowBytes();
+        long unread = !output.isLarge() || frontend.settings().outputLimited() ? 0 : output.bytes();
+        return expected + unread > frontend.replyMemory().windowBytes();
     }
 
     /** Whether there is memory for more of a reply that the client does not take yet. */
-    boolean hasRoom() {
-        return output.bytes() < Math.min(AHEAD_MAX_BYTES, front.replyMemory().windowBytes());
+    boolean hasCapacity() {
+        return output.bytes() < Math.min(AHEAD_MAX_BYTES, frontend.replyMemory().windowBytes());
     }
 
     /** A reply that is sent now. */
@@ -91,14 +91,14 @@ public final class ReplyFlow {
         long bytes = output.bytes() + aheadBytes;
         if (Math.abs(bytes - bookedBytes) >= BOOKED_STEP_BYTES) {
             book(bytes);
-            if (front.replyMemory().isExceeded()) {
-                loop.cutLargest(front.replyMemory());
+            if (frontend.replyMemory().isExceeded()) {
+                loop.cutLargest(frontend.replyMemory());
             }
         }
     }
 
     private void book(long bytes) {
-        front.replyMemory().add(bytes - bookedBytes);
+        frontend.replyMemory().add(bytes - bookedBytes);
         bookedBytes = bytes;
     }
 

@@ -28,7 +28,7 @@ public final class Submissions implements Split.Owner {
     private int refused;
     private SlotMap routedBy;
     /** A refused request that has keys of several groups by now: nothing may overtake it. */
-    private @Nullable Pending wide;
+    private @Nullable Pending crossGroup;
     private boolean retryScheduled;
     private boolean closed;
 
@@ -43,7 +43,7 @@ public final class Submissions implements Split.Owner {
 
     /** Whether requests wait to be submitted again; until then no others may be. */
     public boolean anyRefused() {
-        return refused > 0 || wide != null;
+        return refused > 0 || crossGroup != null;
     }
 
     /** Whether the command must wait until others of this connection are answered. */
@@ -74,7 +74,7 @@ public final class Submissions implements Split.Owner {
         boolean followerMayServe = session.readOnly() && !pending.entry().writes();
         pending.ordering(followerMayServe, order.hasWrites(pending.group()));
         order.submitted(pending);
-        if (session.isFront()) {
+        if (session.isFrontend()) {
             router.submitHere(pending, args);
         } else {
             router.submit(pending, args);
@@ -93,7 +93,7 @@ public final class Submissions implements Split.Owner {
     @Override
     public void answered(Pending pending) {
         order.answered(pending);
-        wide = pending == wide ? null : wide;
+        crossGroup = pending == crossGroup ? null : crossGroup;
         // A part ends no turn of the connection, which would look after refused ones.
         scheduleRetry();
     }
@@ -205,16 +205,16 @@ public final class Submissions implements Split.Owner {
             order.submitted(pending);
             router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
         } else if (why instanceof Refusal.Moving moving) {
-            submitAnew(pending, args, moving);
+            resubmit(pending, args, moving);
         } else {
             submit(pending, args);
         }
-        return pending.state() != Pending.State.REFUSED && wide == null;
+        return pending.state() != Pending.State.REFUSED && crossGroup == null;
     }
 
     /** Slots have moved: its keys may belong to another group, or to several. */
-    private void submitAnew(Pending pending, Args args, Refusal.Moving why) {
-        int group = router.groupAnew(pending, args, why);
+    private void resubmit(Pending pending, Args args, Refusal.Moving why) {
+        int group = router.reroute(pending, args, why);
         if (group >= 0) {
             submit(pending, args);
         } else if (router.isSplit(pending.entry(), group, args)) {
@@ -222,8 +222,8 @@ public final class Submissions implements Split.Owner {
             submit(split, pending.split(split));
         } else {
             order.submitted(pending);
-            wide = pending;
-            router.submitWide(pending, group, args);
+            crossGroup = pending;
+            router.submitCrossGroup(pending, group, args);
         }
     }
 

@@ -13,13 +13,13 @@ public interface Client {
     }
 
     /** Who is at the other end. Any thread. */
-    Peer peer();
+    ClientIdentity peer();
 
     /** What it has set up. Any thread may read it, as it happens to be. */
     Session session();
 
     /** What it shares with all clients of the process. */
-    Front front();
+    Frontend frontend();
 
     /** What it shares with those of its event loop. */
     LoopState loop();

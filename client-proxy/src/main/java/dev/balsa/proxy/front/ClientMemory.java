@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * connection books its part. Thread-safe.
  */
 public final class ClientMemory {
-    private final FrontSettings settings;
+    private final FrontendSettings settings;
     private final AtomicLong bytes = new AtomicLong();
 
-    ClientMemory(FrontSettings settings) {
+    ClientMemory(FrontendSettings settings) {
         this.settings = settings;
     }
 

@@ -46,11 +46,11 @@ public final class LoopState {
     private long turnNanos;
     private long readNanos;
 
-    LoopState(EventLoop loop, Front front) {
+    LoopState(EventLoop loop, Frontend frontend) {
         this.loop = loop;
-        this.plain = front.newRouter(Mode.PLAIN);
-        this.cluster = front.newRouter(Mode.CLUSTER);
-        this.scripts = new KnownScripts(front::scriptFlushes);
+        this.plain = frontend.newRouter(Mode.PLAIN);
+        this.cluster = frontend.newRouter(Mode.CLUSTER);
+        this.scripts = new KnownScripts(frontend::scriptFlushes);
         var _ = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("client sweep", this::sweep),
                 SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }

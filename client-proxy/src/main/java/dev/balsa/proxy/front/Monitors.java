@@ -30,22 +30,22 @@ public final class Monitors {
     }
 
     /** Tells of a command that {@code client} had executed in {@code database}. */
-    public void tell(Client client, CommandEntry entry, Args args, int database) {
+    public void publish(Client client, CommandEntry entry, Args args, int database) {
         boolean silent = entry.spec().has(CommandFlag.ADMIN) || entry.spec().has(CommandFlag.SKIP_MONITOR);
         if (!silent || entry.runsScript()) {
-            tell(client.peer().address(), args, database);
+            publish(client.peer().address(), args, database);
         }
     }
 
     /** Tells of a command that a script has called. */
-    public void tellOfScript(Args args, int database) {
-        tell("lua", args, database);
+    public void publishScriptCommand(Args args, int database) {
+        publish("lua", args, database);
     }
 
-    private void tell(String caller, Args args, int database) {
+    private void publish(String caller, Args args, int database) {
         byte[] line = line(caller, args, database).getBytes(StandardCharsets.ISO_8859_1);
         for (Client monitor : monitors) {
-            monitor.outbox().handOver(line);
+            monitor.outbox().pushFromAnyThread(line);
         }
     }
 

@@ -49,7 +49,7 @@ public interface Outbox extends ReplySink {
     void pushInTurn(byte[] bytes);
 
     /** As {@link #push}, from any thread; the bytes must not change any more. */
-    void handOver(byte[] bytes);
+    void pushFromAnyThread(byte[] bytes);
 
     /** What is pushed from now on waits for {@link #releasePushes}: a client's own message comes after its reply. */
     void holdPushes();

@@ -40,7 +40,7 @@ public final class Pause {
             listener.accept(true);
         }
         if (longer) {
-            var _ = clock.schedule(this::look, wanted + 1, TimeUnit.MILLISECONDS);
+            var _ = clock.schedule(this::tick, wanted + 1, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -51,7 +51,7 @@ public final class Pause {
         }
     }
 
-    private synchronized void look() {
+    private synchronized void tick() {
         if (active() && span.endNanos - System.nanoTime() <= 0) {
             stop();
         }

@@ -36,7 +36,8 @@ public final class Rejections {
 
     /** The error without its minus, or null: the request may be executed. */
     public static @Nullable String check(
-            @Nullable CommandEntry entry, Args args, CommandIndex commands, Session session, FrontSettings settings) {
+            @Nullable CommandEntry entry, Args args, CommandIndex commands, Session session,
+                    FrontendSettings settings) {
         if (entry == null) {
             CommandEntry container = commands.container(args);
             boolean hidden = container != null && container.debug() && !session.mayDebug(settings);

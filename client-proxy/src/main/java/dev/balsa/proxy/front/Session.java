@@ -2,7 +2,7 @@ package dev.balsa.proxy.front;
 
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.Users;
-import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.backend.Mode;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +115,7 @@ public final class Session {
     }
 
     /** Whether DEBUG may be used. */
-    public boolean mayDebug(FrontSettings settings) {
+    public boolean mayDebug(FrontendSettings settings) {
         return switch (settings.debugAccess()) {
             case NO -> false;
             case LOCAL -> local;
@@ -202,8 +202,8 @@ public final class Session {
     }
 
     /** Whether the client is a front, which tells the outcomes of its clients' commands apart. */
-    public boolean isFront() {
-        return mode == Mode.CLUSTER && libName.equals(FrontWords.LIBRARY) && account().user().unrestricted();
+    public boolean isFrontend() {
+        return mode == Mode.CLUSTER && libName.equals(InternalCommands.LIBRARY) && account().user().unrestricted();
     }
 
     public String libVersion() {

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.Front;
-import dev.balsa.proxy.front.Peer;
+import dev.balsa.proxy.front.ClientIdentity;
+import dev.balsa.proxy.front.Frontend;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -48,7 +48,7 @@ final class Console {
     }
 
     /** Why a request cannot become a WebSocket; null: it can. */
-    @Nullable Answer refusal(HttpRequest request, Channel client, Front front) {
+    @Nullable Answer refusal(HttpRequest request, Channel client, Frontend frontend) {
         HttpHeaders headers = request.headers();
         boolean asks = request.method().equals(HttpMethod.GET)
                 && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
@@ -56,12 +56,12 @@ final class Console {
                 && headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY)
                 && WebSocketVersion.V13.toHttpHeaderValue()
                         .contentEquals(headers.get(HttpHeaderNames.SEC_WEBSOCKET_VERSION, ""));
-        return asks ? guard.commands(headers, Peer.isLocal(client), front)
+        return asks ? guard.commands(headers, ClientIdentity.isLocal(client), frontend)
                 : Answer.of(426, "this is a WebSocket for the console");
     }
 
     /** Goes on in RESP. The whole request has been read. */
-    void open(HttpRequest request, Channel client, Front front) {
+    void open(HttpRequest request, Channel client, Frontend frontend) {
         var whole = new DefaultFullHttpRequest(request.protocolVersion(), request.method(), request.uri(),
                 Unpooled.EMPTY_BUFFER, request.headers(), EmptyHttpHeaders.INSTANCE);
         var _ = new WebSocketServerHandshaker13("", null, FRAMES)
@@ -71,7 +71,7 @@ final class Console {
                         left.accept(client);
                         client.pipeline().remove(HttpExchange.class);
                         client.pipeline().addLast(new RespFrames());
-                        RespServer.join(front, client);
+                        RespServer.join(frontend, client);
                     } else {
                         var _ = client.close();
                     }

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proto.acl.User;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
@@ -36,7 +36,7 @@ final class ConsoleGuard {
      *
      * @param local whether the browser is on this machine
      */
-    @Nullable Answer commands(HttpHeaders headers, boolean local, Front front) {
+    @Nullable Answer commands(HttpHeaders headers, boolean local, Frontend frontend) {
         Answer foreign = page(headers);
         if (foreign != null) {
             return foreign;
@@ -44,7 +44,7 @@ final class ConsoleGuard {
         if (!isOwnPage(headers)) {
             return Answer.of(403, "only the console's own page may connect");
         }
-        User user = front.users().defaultAccount().user();
+        User user = frontend.users().defaultAccount().user();
         if (user.enabled() && user.noPassword() && (!local || isHandedOn(headers))) {
             return Answer.of(403, "without a password the console answers on this machine only: set requirepass, "
                     + "or open it through ssh -L");

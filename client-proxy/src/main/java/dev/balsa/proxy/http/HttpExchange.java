@@ -1,6 +1,6 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -113,13 +113,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void openSocket(ChannelHandlerContext ctx, HttpRequest request) {
-        Front front = pages.front();
-        Answer refusal = front == null ? Answer.of(503, "this process serves no clients now")
-                : console.refusal(request, ctx.channel(), front);
-        if (refusal != null || front == null) {
+        Frontend frontend = pages.frontend();
+        Answer refusal = frontend == null ? Answer.of(503, "this process serves no clients now")
+                : console.refusal(request, ctx.channel(), frontend);
+        if (refusal != null || frontend == null) {
             answer(ctx, request, Objects.requireNonNull(refusal), false);
         } else {
-            console.open(request, ctx.channel(), front);
+            console.open(request, ctx.channel(), frontend);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proxy.config.Bind;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -126,8 +126,8 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /** Clients are served from now on. */
-    public void serve(Figures figures, Front front) {
-        pages.serve(figures, front);
+    public void serve(MetricsSource figures, Frontend frontend) {
+        pages.serve(figures, frontend);
     }
 
     /** The process is about to end: clients are better sent elsewhere. */

@@ -1,9 +1,9 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.figure.Figure;
-import dev.balsa.proxy.figure.FrontTable;
+import dev.balsa.proxy.figure.FrontendMetrics;
+import dev.balsa.proxy.figure.Metric;
 import dev.balsa.proxy.figure.MetricsText;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.tls.Tls;
 import java.time.Instant;
 import java.util.List;
@@ -16,15 +16,15 @@ final class Pages {
     private static final Answer ALIVE = Answer.of(200, "alive");
     private static final Answer READY = Answer.of(200, "ready");
 
-    private static final List<Figure<Pages>> OWN = List.of(
-            Figure.histogram("balsa_loop_delay_seconds",
+    private static final List<Metric<Pages>> OWN = List.of(
+            Metric.histogram("balsa_loop_delay_seconds",
                     "How long a task waits for its turn in an event loop, looked at every second.",
                     pages -> pages.loops.delays()),
-            Figure.gauge("balsa_certificate_expiry_timestamp_seconds", "When the certificate for TLS ends.",
+            Metric.gauge("balsa_certificate_expiry_timestamp_seconds", "When the certificate for TLS ends.",
                     Pages::certificateExpirySeconds));
 
     /** Who is asked, once the process has somebody. */
-    private record Served(Figures figures, Front front) {}
+    private record Served(MetricsSource figures, Frontend frontend) {}
 
     private final LoopWatch loops;
     private final Tls certificates;
@@ -38,12 +38,12 @@ final class Pages {
         this.loops = loops;
         this.certificates = certificates;
         this.readiness = new SharedAnswer(this::ready, maker);
-        this.metrics = new SharedAnswer(this::figures, maker);
+        this.metrics = new SharedAnswer(this::metrics, maker);
     }
 
     /** From now on clients are served, and there are figures. */
-    void serve(Figures figures, Front front) {
-        served = new Served(figures, front);
+    void serve(MetricsSource figures, Frontend frontend) {
+        served = new Served(figures, frontend);
     }
 
     /** From now on clients are better sent elsewhere. */
@@ -53,9 +53,9 @@ final class Pages {
     }
 
     /** Who serves clients; null: nobody does now. */
-    @Nullable Front front() {
+    @Nullable Frontend frontend() {
         Served now = served;
-        return now == null ? null : now.front;
+        return now == null ? null : now.frontend;
     }
 
     /**
@@ -67,7 +67,7 @@ final class Pages {
     CompletableFuture<Answer> get(String path, @Nullable String authorization, String client) {
         return switch (path) {
             case "/livez" -> CompletableFuture.completedFuture(alive());
-            case "/readyz" -> readiness.get().thenApply(answer -> toldTo(answer, authorization, client));
+            case "/readyz" -> readiness.get().thenApply(answer -> redactedFor(answer, authorization, client));
             case "/metrics" -> metrics(authorization, client);
             default -> CompletableFuture.completedFuture(
                     Answer.of(404, "there is nothing here: try /, /livez, /readyz or /metrics"));
@@ -86,26 +86,27 @@ final class Pages {
     }
 
     /** Probes need no password, but the reason is a figure like others. */
-    private Answer toldTo(Answer answer, @Nullable String authorization, String client) {
+    private Answer redactedFor(Answer answer, @Nullable String authorization, String client) {
         Served now = served;
         boolean told = answer.status() == 200 || now == null
-                || FigureAccess.refusal(now.front, authorization, client) == null;
+                || MetricsAccess.refusal(now.frontend, authorization, client) == null;
         return told ? answer : Answer.of(answer.status(), "not ready: whoever may run INFO is told why");
     }
 
     private CompletableFuture<Answer> metrics(@Nullable String authorization, String client) {
         Served now = served;
-        Answer refusal = now == null ? Answer.of(503, absent) : FigureAccess.refusal(now.front, authorization, client);
+        Answer refusal = now == null ? Answer.of(503, absent)
+                : MetricsAccess.refusal(now.frontend, authorization, client);
         return refusal != null ? CompletableFuture.completedFuture(refusal) : metrics.get();
     }
 
-    private Answer figures() {
+    private Answer metrics() {
         Served now = served;
         if (now == null) {
             return Answer.of(503, absent);
         }
         MetricsText text = new MetricsText();
-        text.all(FrontTable.ALL, now.front);
+        text.all(FrontendMetrics.ALL, now.frontend);
         now.figures.write(text);
         text.all(OWN, this);
         return Answer.of(text);

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Channels {
     /** Subscribers of one name in this process. */
-    private record Count(int clients, int fronts) {
+    private record Count(int clients, int frontends) {
         int all() {
-            return clients + fronts;
+            return clients + frontends;
         }
     }
 
@@ -38,7 +38,7 @@ public final class Channels {
 
     private final ConcurrentHashMap<EventLoop, LoopChannels> loops = new ConcurrentHashMap<>();
     private final Map<ChannelKind, ConcurrentHashMap<ChannelName, Count>> counts = new EnumMap<>(ChannelKind.class);
-    private final LongAdder deliveredToFronts = new LongAdder();
+    private final LongAdder deliveredToFrontends = new LongAdder();
     private volatile MessageSource source = MessageSource.NONE;
 
     public Channels() {
@@ -67,24 +67,24 @@ public final class Channels {
     // -- subscriptions ------------------------------------------------------------------------------------------
 
     /** Announces a subscription that {@link #add} makes effective when it is established everywhere. */
-    public void want(ChannelKind kind, ChannelName name, boolean front) {
+    public void want(ChannelKind kind, ChannelName name, boolean frontend) {
         of(kind).compute(name, (_, count) -> {
             Count now = count == null ? NOBODY : count;
-            if (!front && now.clients == 0) {
+            if (!frontend && now.clients == 0) {
                 source.wanted(kind, name);
             }
-            return front ? new Count(now.clients, now.fronts + 1) : new Count(now.clients + 1, now.fronts);
+            return frontend ? new Count(now.clients, now.frontends + 1) : new Count(now.clients + 1, now.frontends);
         });
     }
 
     /** Takes {@link #want} back. */
-    public void unwant(ChannelKind kind, ChannelName name, boolean front) {
+    public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         of(kind).computeIfPresent(name, (_, count) -> {
-            if (!front && count.clients == 1) {
+            if (!frontend && count.clients == 1) {
                 source.unwanted(kind, name);
             }
-            Count now = front ? new Count(count.clients, count.fronts - 1)
-                    : new Count(count.clients - 1, count.fronts);
+            Count now = frontend ? new Count(count.clients, count.frontends - 1)
+                    : new Count(count.clients - 1, count.frontends);
             return now.all() == 0 ? null : now;
         });
     }
@@ -115,13 +115,13 @@ public final class Channels {
             return 0;
         }
         int receivers = count == null ? 0 : count.all();
-        int fronts = count == null ? 0 : count.fronts;
+        int frontends = count == null ? 0 : count.frontends;
         for (ChannelName pattern : patterns) {
             Count listening = of(ChannelKind.PATTERN).getOrDefault(pattern, NOBODY);
             receivers += listening.all();
-            fronts += listening.fronts;
+            frontends += listening.frontends;
         }
-        deliveredToFronts.add(fronts);
+        deliveredToFrontends.add(frontends);
         onEveryLoop(table -> {
             if (count != null) {
                 table.deliver(new Message(kind, name, channel, payload), kind, name, true);
@@ -199,7 +199,7 @@ public final class Channels {
     }
 
     /** Messages sent to other processes since this one began. */
-    public long deliveredToFronts() {
-        return deliveredToFronts.sum();
+    public long deliveredToFrontends() {
+        return deliveredToFrontends.sum();
     }
 }

@@ -34,7 +34,7 @@ final class LoopChannels {
     }
 
     /** Delivers to those subscribed to {@code name}. */
-    void deliver(Message message, ChannelKind kind, ChannelName name, boolean alsoFronts) {
+    void deliver(Message message, ChannelKind kind, ChannelName name, boolean alsoFrontends) {
         Set<Subscriber> all = table(kind).get(name);
         if (all == null) {
             return;
@@ -43,7 +43,7 @@ final class LoopChannels {
         List<Subscriber> now = new ArrayList<>(all);
         for (int i = 0; i < now.size(); i++) {
             Subscriber subscriber = now.get(i);
-            if (alsoFronts || !subscriber.isFront()) {
+            if (alsoFrontends || !subscriber.isFrontend()) {
                 subscriber.deliver(message);
             }
         }

@@ -6,5 +6,5 @@ public interface Subscriber {
     void deliver(Message message);
 
     /** Whether other clients are behind it, which do not get again what came from another process. */
-    boolean isFront();
+    boolean isFrontend();
 }

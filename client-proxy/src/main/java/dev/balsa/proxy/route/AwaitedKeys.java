@@ -57,7 +57,7 @@ final class AwaitedKeys implements Backend, ReplySink {
             CommandEntry entry = router.commands().find(args);
             Backend backend = router.backendOf(group);
             if (entry == null || backend == null) {
-                lookAgain(PAUSE_MILLIS);
+                retryAfter(PAUSE_MILLIS);
             } else if (!ended) {
                 Pending part = new Pending().begin(this, whole.loop(), entry);
                 part.session(whole.database(), 2, whole.clientId()).target(group, SlotMap.NONE).servedBy(backend);
@@ -84,7 +84,7 @@ final class AwaitedKeys implements Backend, ReplySink {
         then.run();
     }
 
-    private void lookAgain(long delayMillis) {
+    private void retryAfter(long delayMillis) {
         end(() -> {
             var _ = whole.loop().schedule(this::runAgain, delayMillis, TimeUnit.MILLISECONDS);
         });
@@ -114,18 +114,18 @@ final class AwaitedKeys implements Backend, ReplySink {
     public void replied(Pending part, byte[] bytes, int offset, int length) {
         boolean there = bytes[offset] != '-';
         part.keepReply(bytes, offset, 0);
-        lookAgain(there ? 0 : PAUSE_MILLIS);
+        retryAfter(there ? 0 : PAUSE_MILLIS);
     }
 
     @Override
     public void refused(Pending part, Refusal why, Args args) {
         part.keepRefused(why, args);
-        lookAgain(PAUSE_MILLIS);
+        retryAfter(PAUSE_MILLIS);
     }
 
     @Override
     public void unknown(Pending part, String reason) {
         part.keepUnknown();
-        lookAgain(PAUSE_MILLIS);
+        retryAfter(PAUSE_MILLIS);
     }
 }

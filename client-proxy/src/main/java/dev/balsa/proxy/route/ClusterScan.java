@@ -92,7 +92,7 @@ final class ClusterScan {
     private void ask(int group, int end, Args request) {
         new GroupRequests(router, whole) {
             @Override
-            int groupAnew(Pending part) {
+            int reroute(Pending part) {
                 return router.slots().groupOf(slotOf(number(request, 1, 0)));
             }
 

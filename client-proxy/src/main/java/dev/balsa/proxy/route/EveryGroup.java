@@ -95,7 +95,8 @@ final class EveryGroup {
             case "script|exists" -> existsSomewhere(replies, out);
             case "script|kill", "function|kill" -> killed(replies, out);
             case "function|stats" -> {
-                byte[] busy = Arrays.stream(replies).filter(EveryGroup::tellsOfScript).findFirst().orElse(replies[0]);
+                byte[] busy = Arrays.stream(replies).filter(EveryGroup::reportsRunningScript).findFirst()
+                        .orElse(replies[0]);
                 out.raw(busy, 0, busy.length);
             }
             case "script|show" -> {
@@ -123,7 +124,7 @@ final class EveryGroup {
     }
 
     /** FUNCTION STATS: whether nil stands behind the first name. */
-    private static boolean tellsOfScript(byte[] reply) {
+    private static boolean reportsRunningScript(byte[] reply) {
         int value = ReplyBytes.elementEnd(reply, ReplyBytes.lineEnd(reply, 0));
         return reply[value] != '_' && reply[value + 1] != '-';
     }

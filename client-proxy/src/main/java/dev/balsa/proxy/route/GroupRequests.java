@@ -97,7 +97,7 @@ abstract class GroupRequests implements ReplySink {
         }
         part.keepRefused(refusal, args);
         if (refusal instanceof Refusal.Moving) {
-            var _ = whole.loop().schedule(() -> submit(part.target(groupAnew(part), SlotMap.NONE), part.resubmit()),
+            var _ = whole.loop().schedule(() -> submit(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
                     delay, TimeUnit.MILLISECONDS);
             return;
         }
@@ -112,7 +112,7 @@ abstract class GroupRequests implements ReplySink {
     }
 
     /** Where a part goes that its group does not serve any more. */
-    int groupAnew(Pending part) {
+    int reroute(Pending part) {
         return part.group();
     }
 

@@ -56,12 +56,12 @@ final class GroupStep implements ReplySink {
 
             @Override
             public void refused(Refusal why) {
-                fail(why instanceof Refusal.Moving ? BorrowedKeys.AGAIN : Retry.errorLine(why));
+                fail(why instanceof Refusal.Moving ? CrossGroupTransaction.AGAIN : Retry.errorLine(why));
             }
 
             @Override
             public void unknown() {
-                fail(BorrowedKeys.AGAIN);
+                fail(CrossGroupTransaction.AGAIN);
             }
 
             private void fail(String line) {
@@ -78,7 +78,7 @@ final class GroupStep implements ReplySink {
         }
         Pending step = new Pending().begin(new GroupStep(router, answer), client.loop, entry);
         step.session(client.database, client.protocol, client.id).origin(client.origin).target(group, SlotMap.NONE);
-        step.outcomePatienceMillis(router.limits().resumeWritesMillis());
+        step.outcomeTimeoutMillis(router.limits().resumeWritesMillis());
         submit(router, step, args);
     }
 

@@ -40,7 +40,7 @@ public final class Pending implements Request {
     private boolean keepsCopies;
     private boolean leavesNoTrace;
     private long script;
-    private long sender;
+    private long sessionId;
     private long number;
 
     // Where it goes.
@@ -68,7 +68,7 @@ public final class Pending implements Request {
     private long startedNanos;
     private @Nullable Runnable whenSent;
     private long deadlineNanos;
-    private long outcomePatienceMillis;
+    private long outcomeTimeoutMillis;
 
     /** Prepares a new request. */
     public Pending begin(ReplySink sink, EventLoop loop, CommandEntry entry) {
@@ -93,8 +93,8 @@ public final class Pending implements Request {
         keepsCopies = false;
         leavesNoTrace = false;
         script = 0;
-        sender = 0;
-        outcomePatienceMillis = 0;
+        sessionId = 0;
+        outcomeTimeoutMillis = 0;
         deadlineNanos = 0;
         state = State.SUBMITTED;
         return this;
@@ -121,9 +121,9 @@ public final class Pending implements Request {
         return this;
     }
 
-    /** As {@link #sender()} and {@link #number()} tell. */
-    public void numbered(long by, long as) {
-        sender = by;
+    /** As {@link #sessionId()} and {@link #number()} tell. */
+    public void sequence(long by, long as) {
+        sessionId = by;
         number = as;
     }
 
@@ -364,8 +364,8 @@ public final class Pending implements Request {
     }
 
     @Override
-    public long sender() {
-        return sender;
+    public long sessionId() {
+        return sessionId;
     }
 
     @Override
@@ -399,12 +399,12 @@ public final class Pending implements Request {
     }
 
     @Override
-    public long outcomePatienceMillis() {
-        return outcomePatienceMillis;
+    public long outcomeTimeoutMillis() {
+        return outcomeTimeoutMillis;
     }
 
-    void outcomePatienceMillis(long millis) {
-        outcomePatienceMillis = millis;
+    void outcomeTimeoutMillis(long millis) {
+        outcomeTimeoutMillis = millis;
     }
 
     @Override
@@ -437,7 +437,7 @@ public final class Pending implements Request {
             sink().replied(this, bytes, offset, length);
         } else {
             byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
-            handOver(() -> sink().replied(this, copy, 0, copy.length));
+            runOnLoop(() -> sink().replied(this, copy, 0, copy.length));
         }
     }
 
@@ -457,7 +457,7 @@ public final class Pending implements Request {
             part(bytes, offset, length, next);
         } else {
             byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
-            handOver(() -> part(copy, 0, copy.length, next));
+            runOnLoop(() -> part(copy, 0, copy.length, next));
         }
     }
 
@@ -473,7 +473,7 @@ public final class Pending implements Request {
             sink().refused(this, why, args);
         } else {
             Args copy = RequestBytes.copy(args);
-            handOver(() -> sink().refused(this, why, copy));
+            runOnLoop(() -> sink().refused(this, why, copy));
         }
     }
 
@@ -485,7 +485,7 @@ public final class Pending implements Request {
         } else if (loop().inEventLoop()) {
             sink().unknown(this, reason);
         } else {
-            handOver(() -> sink().unknown(this, reason));
+            runOnLoop(() -> sink().unknown(this, reason));
         }
     }
 
@@ -498,7 +498,7 @@ public final class Pending implements Request {
         return s;
     }
 
-    private void handOver(Runnable answer) {
+    private void runOnLoop(Runnable answer) {
         try {
             loop().execute(answer);
         } catch (RejectedExecutionException _) {

@@ -43,7 +43,7 @@ public final class Retry {
         }
 
         /** The most bytes of values that a group may lend to a command. */
-        default int loanMaxBytes() {
+        default int crossGroupMaxBytes() {
             return 64 << 20;
         }
     }
@@ -60,8 +60,8 @@ public final class Retry {
         long now = System.nanoTime();
         boolean busy = refusal instanceof Refusal.Busy;
         if (pending.deadlineNanos() == 0) {
-            long patience = busy ? limits.busyWaitMillis() : limits.routeTimeoutMillis();
-            pending.deadlineNanos(Math.max(1, now + patience * 1_000_000));
+            long timeout = busy ? limits.busyWaitMillis() : limits.routeTimeoutMillis();
+            pending.deadlineNanos(Math.max(1, now + timeout * 1_000_000));
         }
         if (now - pending.deadlineNanos() >= 0) {
             return -1;

@@ -42,7 +42,7 @@ public final class Router {
     private final Supplier<CommandIndex> commands;
     private final Retry retry;
     private final Retry.Limits limits;
-    private final Borrower borrower = new Borrower(this);
+    private final TransactionCoordinator coordinator = new TransactionCoordinator(this);
     private final Keys keys = new Keys();
     private final RespWriter error = new RespWriter(128);
     private final MultiKeySplitter splitter;
@@ -70,8 +70,8 @@ public final class Router {
         return limits;
     }
 
-    Borrower borrower() {
-        return borrower;
+    TransactionCoordinator coordinator() {
+        return coordinator;
     }
 
     /** Until when what begins now is tried again. */
@@ -201,7 +201,7 @@ public final class Router {
         if (backend != null) {
             pending.servedBy(backend);
             // A cluster-aware client, or a front, is better off asking another node.
-            pending.outcomePatienceMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
+            pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
         } else if (mode == Mode.CLUSTER && group != SlotMap.NONE) {
             pending.notExecuted(new Refusal.NotLeader(""), args);
@@ -229,11 +229,12 @@ public final class Router {
     private boolean staysWhole(CommandEntry entry, Args args) {
         boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : limits.splitsNothing()
                 && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
-        return wanted && spansGroups() && !borrower.isRefused() && LongCommands.bytes(args) <= limits.loanMaxBytes();
+        return wanted && spansGroups() && !coordinator.isRefused()
+                && LongCommands.bytes(args) <= limits.crossGroupMaxBytes();
     }
 
     /**
-     * Whether it is an XREAD that waits for what is new, in a cluster: then it is {@link #submitWide}, to learn
+     * Whether it is an XREAD that waits for what is new, in a cluster: then it is {@link #submitCrossGroup}, to learn
      * ids with which it can go on at the next leader.
      */
     public boolean needsIds(CommandEntry entry, Args args) {
@@ -256,7 +257,7 @@ public final class Router {
     }
 
     /** Submits a command that no single group serves; nothing else of the connection is in flight meanwhile. */
-    public void submitWide(Pending pending, int target, Args args) {
+    public void submitCrossGroup(Pending pending, int target, Args args) {
         if (target == SlotMap.NONE) {
             fail(pending, NOT_SERVED);
             return;
@@ -287,18 +288,18 @@ public final class Router {
 
     private void span(Pending pending, Args args) {
         if (pending.entry().name().startsWith("xread")) {
-            new WideStreamRead(this, pending, args).start();
+            new CrossGroupStreamRead(this, pending, args).start();
         } else if (pending.spec().mayWait(args)) {
-            new WidePop(this, pending, args).start();
+            new CrossGroupPop(this, pending, args).start();
         } else {
-            WideCommand command = new WideCommand(commands(), pending.database(), args);
-            new BorrowedKeys(this, pending, command, reply -> pending.reply(reply, 0, reply.length)).start();
+            CrossGroupCommand command = new CrossGroupCommand(commands(), pending.database(), args);
+            new CrossGroupTransaction(this, pending, command, reply -> pending.reply(reply, 0, reply.length)).start();
         }
     }
 
     /** A group cannot lend: what can be split is routed anew, and the rest refused. */
-    void withoutLoans(Pending pending, WideCommand command) {
-        borrower.refused();
+    void withoutTwoPhaseCommit(Pending pending, CrossGroupCommand command) {
+        coordinator.refused();
         CommandEntry.Kind kind = command.entry().kind();
         if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
             pending.notExecuted(new Refusal.Moving(0), command.args());
@@ -308,8 +309,8 @@ public final class Router {
     }
 
     /** The group that runs a command, or a transaction as a group gets it, with keys of several groups. */
-    public int home(Args args) {
-        return new WideCommand(commands(), 0, args).home(view.slots());
+    public int coordinatorGroup(Args args) {
+        return new CrossGroupCommand(commands(), 0, args).coordinatorGroup(view.slots());
     }
 
     /** A request that has keys only, cut into one for each group. */
@@ -364,9 +365,9 @@ public final class Router {
     /**
      * Deals with a refusal that is final. False: the request may be submitted again, after {@link Retry#delayMillis}.
      *
-     * @param ofFront whether another front has sent it, which is better off asking another node than waiting here
+     * @param ofFrontend whether another front has sent it, which is better off asking another node than waiting here
      */
-    public boolean refused(Pending pending, Refusal refusal, Args args, boolean ofFront) {
+    public boolean refused(Pending pending, Refusal refusal, Args args, boolean ofFrontend) {
         switch (refusal) {
             case Refusal.Unavailable(String line) -> fail(pending, line);
             case Refusal.NotLeader(String named) -> {
@@ -374,7 +375,7 @@ public final class Router {
                     return false;
                 }
                 String leader = named.isEmpty() ? view.leaderAddress(pending.group()) : named;
-                if (!ofFront && (leader.isEmpty() || view.isHere(leader))) {
+                if (!ofFrontend && (leader.isEmpty() || view.isHere(leader))) {
                     awaitLeader(pending);
                     return false;
                 }
@@ -414,12 +415,12 @@ public final class Router {
      * A group does not hold a slot that a request needs: finds out anew where it goes. As {@link #groupOf}; below 0 the
      * request is for several groups by now.
      */
-    public int groupAnew(Pending pending, Args args, Refusal.Moving why) {
+    public int reroute(Pending pending, Args args, Refusal.Moving why) {
         CommandEntry entry = args.count() > 1 && args.is(0, "BALSA") ? commands().find(args) : pending.entry();
         int group = entry == null ? KEYLESS : groupOf(entry, args);
-        if (entry != null && WideCommand.isTransaction(entry) && spansGroups()) {
-            WideCommand all = new WideCommand(commands(), pending.database(), args);
-            int home = all.home(slots());
+        if (entry != null && CrossGroupCommand.isTransaction(entry) && spansGroups()) {
+            CrossGroupCommand all = new CrossGroupCommand(commands(), pending.database(), args);
+            int home = all.coordinatorGroup(slots());
             boolean one = !all.needsAllGroups() && all.steps().stream().noneMatch(SortPatterns::hasAny)
                     && all.keys().stream().allMatch(key -> slots().groupOf(key) == home);
             group = one ? home : SEVERAL;

@@ -33,7 +33,7 @@ final class SortPatterns {
     }
 
     /** Whether it is a SORT whose elements lead to keys. */
-    static boolean hasAny(WideCommand.Step step) {
+    static boolean hasAny(CrossGroupCommand.Step step) {
         return isSort(step.entry()) && !places(step.args()).isEmpty();
     }
 

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.route.CrossGroupCommand.Step;
 import dev.balsa.proxy.route.GroupStep.Client;
-import dev.balsa.proxy.route.WideCommand.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class SortedKeys {
     private record Source(Step sort, byte[] key) {}
 
     /** @param then called with all keys; else {@code failed}, with an error line */
-    SortedKeys(Router router, Client client, WideCommand command, Consumer<List<byte[]>> then,
+    SortedKeys(Router router, Client client, CrossGroupCommand command, Consumer<List<byte[]>> then,
             Consumer<String> failed) {
         this.router = router;
         this.client = client;
@@ -40,7 +40,7 @@ final class SortedKeys {
         this.then = then;
         this.failed = failed;
         List<Step> steps = command.steps();
-        for (int i = 0; i < steps.size() && room() >= 0; i++) {
+        for (int i = 0; i < steps.size() && remainingBytes() >= 0; i++) {
             if (SortPatterns.hasAny(steps.get(i))) {
                 addSources(steps.get(i), steps.subList(0, i));
             }
@@ -63,7 +63,7 @@ final class SortedKeys {
     }
 
     private void add(Step sort, List<byte[]> elements) {
-        for (int i = 0; i < elements.size() && room() >= 0; i++) {
+        for (int i = 0; i < elements.size() && remainingBytes() >= 0; i++) {
             for (byte[] key : SortPatterns.keys(sort.args(), elements.get(i))) {
                 keys.add(key);
                 bytes += KEY_BYTES + key.length;
@@ -71,13 +71,13 @@ final class SortedKeys {
         }
     }
 
-    private long room() {
-        return router.limits().loanMaxBytes() - bytes;
+    private long remainingBytes() {
+        return router.limits().crossGroupMaxBytes() - bytes;
     }
 
     void start() {
         Source source = sources.poll();
-        if (room() < 0) {
+        if (remainingBytes() < 0) {
             failed.accept("ERR the patterns of SORT lead to more keys of several groups than loan-max-bytes allows:"
                     + " give them the hash tag of the sorted key");
         } else if (source == null) {
@@ -85,7 +85,7 @@ final class SortedKeys {
         } else {
             byte[] key = source.key;
             GroupStep.ask(router, client.in(source.sort.database()), router.slots().groupOf(key),
-                    RequestBytes.words("SORT_RO", key, "BY", "nosort", "LIMIT", 0, room() / KEY_BYTES + 1),
+                    RequestBytes.words("SORT_RO", key, "BY", "nosort", "LIMIT", 0, remainingBytes() / KEY_BYTES + 1),
                     reply -> take(source.sort, reply));
         }
     }

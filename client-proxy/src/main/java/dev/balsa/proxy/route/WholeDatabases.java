@@ -4,8 +4,8 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.route.CrossGroupCommand.Step;
 import dev.balsa.proxy.route.GroupStep.Client;
-import dev.balsa.proxy.route.WideCommand.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class WholeDatabases {
 
     private final Router router;
     private final Client client;
-    private final WideCommand command;
+    private final CrossGroupCommand command;
     private final Set<byte[]> named = new TreeSet<>(Arrays::compare);
     /** By the number of the step. */
     private final Map<Integer, Found> found = new HashMap<>();
@@ -85,7 +85,7 @@ final class WholeDatabases {
         }
     }
 
-    WholeDatabases(Router router, Client client, WideCommand command) {
+    WholeDatabases(Router router, Client client, CrossGroupCommand command) {
         this.router = router;
         this.client = client;
         this.command = command;
@@ -94,11 +94,11 @@ final class WholeDatabases {
     /**
      * Asks the lenders.
      *
-     * @param lenders with the keys that are named
+     * @param participants with the keys that are named
      * @param values of those, as LEND replies them
      */
-    void read(Map<Integer, Set<byte[]>> lenders, List<byte[]> values, Runnable then, Consumer<String> failed) {
-        lenders.values().forEach(named::addAll);
+    void read(Map<Integer, Set<byte[]>> participants, List<byte[]> values, Runnable then, Consumer<String> failed) {
+        participants.values().forEach(named::addAll);
         whenRead = () -> {
             if (error.isEmpty()) {
                 then.run();
@@ -120,7 +120,8 @@ final class WholeDatabases {
             if (READS.contains(step.entry().name()) && origin != EMPTY) {
                 Found into = found.computeIfAbsent(i, _ -> new Found());
                 into.count = -lent[origin];
-                lenders.keySet().forEach(lender -> peek(lender, origin, step.entry().name(), step.args(), into));
+                participants.keySet()
+                        .forEach(participant -> peek(participant, origin, step.entry().name(), step.args(), into));
             }
             follow(step, origins);
         }
@@ -144,16 +145,16 @@ final class WholeDatabases {
         }
     }
 
-    private void peek(int lender, int database, String name, Args args, Found into) {
+    private void peek(int participant, int database, String name, Args args, Found into) {
         List<byte[]> words = RequestBytes.words("BALSA", "PEEK");
         words.addAll(RequestBytes.words(args));
         unanswered++;
-        GroupStep.ask(router, client.in(database), lender, words, reply -> {
+        GroupStep.ask(router, client.in(database), participant, words, reply -> {
             if (reply[0] != '-') {
                 into.add(name, reply);
                 if (into.keys.removeIf(named::contains) && name.equals("randomkey")) {
                     // It may be gone by then. The more keys there are, the rarer this is.
-                    peek(lender, database, "keys", Args.of("KEYS", "*"), into);
+                    peek(participant, database, "keys", Args.of("KEYS", "*"), into);
                 }
             } else if (!name.equals("scan") || !ReplyBytes.errorLine(reply).startsWith("ERR")) {
                 error = ReplyBytes.errorLine(reply); // Of wrong arguments the home complains.

@@ -73,7 +73,7 @@ public final class ScriptCalls {
     /** A command about all groups goes. */
     public void executed(CommandEntry entry) {
         if (entry.name().equals("script|flush")) {
-            client.front().scriptsFlushed();
+            client.frontend().scriptsFlushed();
         }
     }
 

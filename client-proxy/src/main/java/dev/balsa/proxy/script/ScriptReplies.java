@@ -1,6 +1,6 @@
 package dev.balsa.proxy.script;
 
-import dev.balsa.proxy.route.HeardReplies;
+import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Learns from a transaction's reply whether its group had the scripts that it was taken to have. Used once. */
-public final class ScriptReplies extends HeardReplies {
+public final class ScriptReplies extends ForwardingReplySink {
     private static final byte[] MISSING = "\r\n-NOSCRIPT".getBytes(StandardCharsets.US_ASCII);
 
     private final List<Long> scripts;

@@ -7,7 +7,7 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.front.Client;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.proxy.front.LoopState;
 import dev.balsa.proxy.route.KnownScripts.What;
 import dev.balsa.proxy.route.Pending;
@@ -39,7 +39,7 @@ final class ScriptSearch implements ReplySink {
 
     private enum Step { HERE, ELSEWHERE, FETCH, GIVE, DONE }
 
-    private final Front front;
+    private final Frontend frontend;
     private final LoopState loop;
     private final Router router;
     private final int target;
@@ -51,7 +51,7 @@ final class ScriptSearch implements ReplySink {
 
     /** @param done called with what the group then knows of the script */
     ScriptSearch(Client client, int target, String sha, Consumer<What> done) {
-        this.front = client.front();
+        this.frontend = client.frontend();
         this.loop = client.loop();
         this.router = loop.router(Mode.PLAIN);
         this.target = target;
@@ -64,7 +64,7 @@ final class ScriptSearch implements ReplySink {
     }
 
     private void elsewhere() {
-        SlotMap slots = front.view().slots();
+        SlotMap slots = frontend.view().slots();
         step = Step.ELSEWHERE;
         awaited = slots.count() - 1;
         if (awaited <= 0) {
@@ -78,7 +78,7 @@ final class ScriptSearch implements ReplySink {
     }
 
     private void send(int group, Args args) {
-        CommandEntry entry = front.commands().find(args);
+        CommandEntry entry = frontend.commands().find(args);
         Backend backend = router.backendOf(group);
         if (entry == null || backend == null) {
             // A node of an older version, for a while.

@@ -100,7 +100,7 @@ public final class Tls implements AutoCloseable {
             worker = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("balsa-tls").factory());
         }
-        lookEvery(config.filesCheckMillis());
+        reloadEvery(config.filesCheckMillis());
     }
 
     /** What puts back that which is in force now, without reading a file. */
@@ -112,16 +112,17 @@ public final class Tls implements AutoCloseable {
     private synchronized void putBack(@Nullable State before) {
         state = before;
         seen = before == null ? List.of() : before.stamps;
-        lookEvery(before == null ? 0 : before.config.filesCheckMillis());
+        reloadEvery(before == null ? 0 : before.config.filesCheckMillis());
     }
 
-    private synchronized void lookEvery(int millis) {
+    private synchronized void reloadEvery(int millis) {
         if (looking != null) {
             looking.cancel(false);
             looking = null;
         }
         if (worker != null && millis > 0) {
-            looking = worker.scheduleWithFixedDelay(BackgroundFailures.guarded("certificate reload", this::look),
+            looking = worker.scheduleWithFixedDelay(
+                    BackgroundFailures.guarded("certificate reload", this::reloadIfChanged),
                     millis, millis, TimeUnit.MILLISECONDS);
         }
     }
@@ -140,7 +141,7 @@ public final class Tls implements AutoCloseable {
     }
 
     /** Reads files again that have changed, when they stay as they are: a certificate and its key come one by one. */
-    private synchronized void look() {
+    private synchronized void reloadIfChanged() {
         State now = state;
         if (now == null) {
             return;

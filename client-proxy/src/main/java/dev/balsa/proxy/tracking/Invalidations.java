@@ -39,7 +39,7 @@ public final class Invalidations {
     private final Map<byte[], Integer> prefixes = new TreeMap<>(Arrays::compareUnsigned);
     private final AtomicInteger clients = new AtomicInteger();
     private final AtomicInteger listeners = new AtomicInteger();
-    private final LongAdder sentToFronts = new LongAdder();
+    private final LongAdder sentToFrontends = new LongAdder();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong items = new AtomicLong();
     private volatile long keysMax = 1_000_000;
@@ -88,7 +88,7 @@ public final class Invalidations {
     }
 
     /** One link of another process more, or fewer. */
-    void countFronts(int more) {
+    void countFrontends(int more) {
         listeners.addAndGet(more);
     }
 
@@ -97,25 +97,25 @@ public final class Invalidations {
         items.addAndGet(moreItems);
     }
 
-    void sentToFronts(int changed) {
-        sentToFronts.add(changed);
+    void sentToFrontends(int changed) {
+        sentToFrontends.add(changed);
     }
 
     /** A client of this process wants to hear of the keys with a prefix; empty: of all. */
     synchronized void want(byte[] prefix) {
         if (prefixes.merge(prefix, 1, Integer::sum) == 1) {
-            tellSource();
+            notifySource();
         }
     }
 
     /** Takes {@link #want} back. */
     synchronized void unwant(byte[] prefix) {
         if (prefixes.computeIfPresent(prefix, (_, n) -> n == 1 ? null : n - 1) == null) {
-            tellSource();
+            notifySource();
         }
     }
 
-    private void tellSource() {
+    private void notifySource() {
         source.wanted(prefixes.containsKey(EVERYTHING) ? List.of(EVERYTHING) : List.copyOf(prefixes.keySet()));
     }
 
@@ -212,7 +212,7 @@ public final class Invalidations {
     }
 
     /** Changed keys sent to other processes since this one began. */
-    public long sentToFronts() {
-        return sentToFronts.sum();
+    public long sentToFrontends() {
+        return sentToFrontends.sum();
     }
 }

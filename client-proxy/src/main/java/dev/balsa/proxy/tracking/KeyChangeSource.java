@@ -10,7 +10,7 @@ public interface KeyChangeSource {
         public void wanted(List<byte[]> prefixes) {}
 
         @Override
-        public boolean hears(String address) {
+        public boolean onSubscribed(String address) {
             return true;
         }
 
@@ -24,7 +24,7 @@ public interface KeyChangeSource {
     void wanted(List<byte[]> prefixes);
 
     /** Whether nothing that changes at a node stays unheard here: else what is read there must not be kept. */
-    boolean hears(String address);
+    boolean onSubscribed(String address);
 
     /** Runs {@code then} on some thread when every node that can be reached knows what is wanted; soon in any case. */
     void whenEstablished(Runnable then);

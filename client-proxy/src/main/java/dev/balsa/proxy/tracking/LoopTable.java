@@ -24,7 +24,7 @@ public final class LoopTable {
     private final LinkedHashMap<ByteBuffer, Readers> readers = new LinkedHashMap<>();
     private final Map<byte[], Broadcast> broadcasts = new TreeMap<>(Arrays::compareUnsigned);
     /** Another list after each change: telling somebody may end his connection. */
-    private List<Front> fronts = List.of();
+    private List<Frontend> frontends = List.of();
     private final Set<Tracker> told = new LinkedHashSet<>();
     private volatile int prefixes;
     private boolean sendScheduled;
@@ -73,13 +73,13 @@ public final class LoopTable {
     }
 
     /** Another process: of which prefixes its clients want to hear, and what it is to be told, all of one origin. */
-    private static final class Front {
+    private static final class Frontend {
         private final Tracker link;
         private final List<byte[]> prefixes;
         private List<byte[]> changed = new ArrayList<>();
         private long origin;
 
-        Front(Tracker link, List<byte[]> prefixes) {
+        Frontend(Tracker link, List<byte[]> prefixes) {
             this.link = link;
             this.prefixes = prefixes;
         }
@@ -149,18 +149,18 @@ public final class LoopTable {
     }
 
     /** The process behind a link wants to hear of keys with these prefixes from now on; none: of nothing. */
-    public void front(Tracker link, List<byte[]> wanted) {
+    public void frontend(Tracker link, List<byte[]> wanted) {
         // What it was to be told under its former prefixes.
-        fronts.stream().filter(front -> front.link.id() == link.id()).forEach(this::tell);
-        List<Front> now = new ArrayList<>(fronts);
-        if (now.removeIf(front -> front.link.id() == link.id())) {
-            owner.countFronts(-1);
+        frontends.stream().filter(frontend -> frontend.link.id() == link.id()).forEach(this::invalidate);
+        List<Frontend> now = new ArrayList<>(frontends);
+        if (now.removeIf(frontend -> frontend.link.id() == link.id())) {
+            owner.countFrontends(-1);
         }
         if (!wanted.isEmpty()) {
-            now.add(new Front(link, wanted));
-            owner.countFronts(1);
+            now.add(new Frontend(link, wanted));
+            owner.countFrontends(1);
         }
-        fronts = now;
+        frontends = now;
     }
 
     /** The client has asked for the value of a key: it is told of the next change. */
@@ -217,7 +217,7 @@ public final class LoopTable {
      * @param sinceNanos when the change was at the earliest: who has read after that may have read what it made, and
      *     hears of the next change too; Long.MAX_VALUE: it was after everything that was read
      */
-    void changed(List<byte[]> keys, long origin, long sinceNanos, boolean alsoFronts) {
+    void changed(List<byte[]> keys, long origin, long sinceNanos, boolean alsoFrontends) {
         for (byte[] key : keys) {
             if (!readers.isEmpty()) {
                 invalidate(key, origin, sinceNanos);
@@ -228,8 +228,8 @@ public final class LoopTable {
                     scheduleSend();
                 }
             });
-            if (alsoFronts && !fronts.isEmpty()) {
-                fronts.forEach(front -> note(front, key, origin));
+            if (alsoFrontends && !frontends.isEmpty()) {
+                frontends.forEach(frontend -> note(frontend, key, origin));
                 scheduleSend();
             }
         }
@@ -244,10 +244,10 @@ public final class LoopTable {
             readers.remove(ByteBuffer.wrap(key));
             owner.count(-1, -of.count);
         }
-        tell(of, origin);
+        invalidate(of, origin);
     }
 
-    private void tell(Readers of, long origin) {
+    private void invalidate(Readers of, long origin) {
         for (int i = 0; i < of.count; i++) {
             Tracker tracker = trackers.get(of.ids[i]);
             if (tracker != null && tracker.remembers() && !tracker.ignores(origin)) {
@@ -257,23 +257,23 @@ public final class LoopTable {
         }
     }
 
-    private void note(Front front, byte[] key, long origin) {
-        if (!front.wants(key)) {
+    private void note(Frontend frontend, byte[] key, long origin) {
+        if (!frontend.wants(key)) {
             return;
         }
-        if (front.origin != origin) {
-            tell(front);
-            front.origin = origin;
+        if (frontend.origin != origin) {
+            invalidate(frontend);
+            frontend.origin = origin;
         }
-        front.changed.add(key);
+        frontend.changed.add(key);
     }
 
-    private void tell(Front front) {
-        if (!front.changed.isEmpty()) {
-            owner.sentToFronts(front.changed.size());
-            front.link.invalid(front.changed, front.origin);
-            told.add(front.link);
-            front.changed = new ArrayList<>();
+    private void invalidate(Frontend frontend) {
+        if (!frontend.changed.isEmpty()) {
+            owner.sentToFrontends(frontend.changed.size());
+            frontend.link.invalid(frontend.changed, frontend.origin);
+            told.add(frontend.link);
+            frontend.changed = new ArrayList<>();
         }
     }
 
@@ -282,26 +282,26 @@ public final class LoopTable {
      * comes of a change of leader is not theirs to expect. They stay in the table: what they read just now may be put
      * away late.
      */
-    void mayHaveMissed(boolean alsoFronts) {
-        List.copyOf(readers.values()).forEach(of -> tell(of, 0));
-        tellAll(alsoFronts);
+    void mayHaveMissed(boolean alsoFrontends) {
+        List.copyOf(readers.values()).forEach(of -> invalidate(of, 0));
+        invalidateAll(alsoFrontends);
     }
 
-    void allChanged(boolean alsoFronts) {
+    void allChanged(boolean alsoFrontends) {
         forgetReaders();
-        tellAll(alsoFronts);
+        invalidateAll(alsoFrontends);
     }
 
-    private void tellAll(boolean alsoFronts) {
+    private void invalidateAll(boolean alsoFrontends) {
         broadcasts.values().forEach(broadcast -> broadcast.changed.clear());
         for (Tracker tracker : List.copyOf(trackers.values())) {
             tracker.allInvalid();
             told.add(tracker);
         }
-        if (alsoFronts) {
-            for (Front front : fronts) {
-                front.link.allInvalid();
-                told.add(front.link);
+        if (alsoFrontends) {
+            for (Frontend frontend : frontends) {
+                frontend.link.allInvalid();
+                told.add(frontend.link);
             }
         }
     }
@@ -328,8 +328,8 @@ public final class LoopTable {
 
     /** Tells what was collected; all that was told leaves. */
     void send() {
-        List.copyOf(broadcasts.values()).forEach(this::tellMembers);
-        fronts.forEach(this::tell);
+        List.copyOf(broadcasts.values()).forEach(this::notifyMembers);
+        frontends.forEach(this::invalidate);
         if (!told.isEmpty()) {
             List<Tracker> all = List.copyOf(told);
             told.clear();
@@ -337,7 +337,7 @@ public final class LoopTable {
         }
     }
 
-    private void tellMembers(Broadcast broadcast) {
+    private void notifyMembers(Broadcast broadcast) {
         if (broadcast.changed.isEmpty()) {
             return;
         }

@@ -15,7 +15,7 @@ import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.command.Caller;
 import dev.balsa.proxy.command.Tracking;
-import dev.balsa.proxy.front.Access;
+import dev.balsa.proxy.front.AccessCheck;
 import dev.balsa.proxy.front.Requests;
 import dev.balsa.proxy.front.Session;
 import dev.balsa.proxy.route.KeyNames;
@@ -75,7 +75,7 @@ public final class Transactions implements ReplySink {
     private final WatchedKeys watched = new WatchedKeys();
     private boolean aborted;
     /** Whether its keys belong to several groups. */
-    private boolean wide;
+    private boolean crossGroup;
     private boolean closed;
     private int database;
     private int group = SlotMap.NONE;
@@ -102,8 +102,8 @@ public final class Transactions implements ReplySink {
     }
 
     /** Whether {@link #execute} takes the command: a transaction's, or one that has to hear that a script runs. */
-    public boolean takes(CommandEntry entry) {
-        if (hearsBusy(entry)) {
+    public boolean intercepts(CommandEntry entry) {
+        if (canReceiveBusy(entry)) {
             return true;
         }
         if (!session.isInTransaction()) {
@@ -112,13 +112,13 @@ public final class Transactions implements ReplySink {
         return !entry.name().equals("quit") && !entry.name().equals("reset");
     }
 
-    private boolean hearsBusy(CommandEntry entry) {
+    private boolean canReceiveBusy(CommandEntry entry) {
         return router.isBusy() && session.mode() == Mode.PLAIN && !entry.spec().has(CommandFlag.ALLOW_BUSY);
     }
 
     /** Whether {@link #execute} puts the command into the queue. */
     public boolean queues(CommandEntry entry) {
-        return session.isInTransaction() && takes(entry) && entry.kind() != CommandEntry.Kind.TRANSACTION;
+        return session.isInTransaction() && intercepts(entry) && entry.kind() != CommandEntry.Kind.TRANSACTION;
     }
 
     /** False: there is no memory for it yet, or what a script needs is looked for; it is decoded again later. */
@@ -140,7 +140,7 @@ public final class Transactions implements ReplySink {
 
     /** False: it has to wait, and is decoded again later. */
     public boolean execute(CommandEntry entry, Args args) {
-        if (hearsBusy(entry)) {
+        if (canReceiveBusy(entry)) {
             if (client.outbox().unanswered() > 0) {
                 return false; // It may be this client's script.
             }
@@ -228,7 +228,7 @@ public final class Transactions implements ReplySink {
         queuedBytes += LongCommands.bytes(kept) + EACH_BYTES;
         if (entry.name().equals("select")) {
             long index = args.number(1);
-            boolean good = index >= 0 && index < client.front().settings().databases();
+            boolean good = index >= 0 && index < client.frontend().settings().databases();
             database = good ? (int) index : database;
         }
         requests.answer(entry, reply -> reply.simple("QUEUED"));
@@ -243,7 +243,7 @@ public final class Transactions implements ReplySink {
                     + " is not supported inside a transaction";
         }
         if (found == Router.SEVERAL || found == Router.KEYLESS || others(found)) {
-            wide = true;
+            crossGroup = true;
             return router.spansGroups() ? "" : Router.CROSSSLOT;
         }
         String elsewhere = router.servedElsewhere(entry, found, session.readOnly());
@@ -274,8 +274,8 @@ public final class Transactions implements ReplySink {
             return false;
         }
         denyAgain();
-        if (wide || watched.anyOutside(watched.group())) {
-            return execWide();
+        if (crossGroup || watched.anyOutside(watched.group())) {
+            return execCrossGroup();
         }
         int to = group == SlotMap.NONE ? watched.group() : group;
         boolean woven = queue.stream().anyMatch(Queued::own);
@@ -285,7 +285,7 @@ public final class Transactions implements ReplySink {
             }
             session.inTransaction(false);
             awaited = Awaited.REPLIES;
-            tellMonitors();
+            notifyMonitors();
             runOwn(requests.exec(entry, this), new byte[0]);
             return true;
         }
@@ -293,7 +293,7 @@ public final class Transactions implements ReplySink {
             return false;
         }
         Args whole = toOne();
-        CommandEntry inner = client.front().commands().find(whole);
+        CommandEntry inner = client.frontend().commands().find(whole);
         if (inner == null) {
             throw new IllegalStateException("the commands lack " + whole.text(0) + ' ' + whole.text(1));
         }
@@ -304,7 +304,7 @@ public final class Transactions implements ReplySink {
             session.inTransaction(true);
             return false;
         }
-        tellMonitors();
+        notifyMonitors();
         // The group takes the watchers from the marks itself.
         watched.clear();
         if (!woven) {
@@ -314,13 +314,13 @@ public final class Transactions implements ReplySink {
     }
 
     /** Its keys belong to several groups. */
-    private boolean execWide() {
-        CommandEntry inner = client.front().commands().find("balsa|exec");
+    private boolean execCrossGroup() {
+        CommandEntry inner = client.frontend().commands().find("balsa|exec");
         if (inner == null || client.outbox().unanswered() > 0 || requests.pauses(inner)) {
             return false;
         }
         Args whole = toOne();
-        int home = router.home(whole);
+        int home = router.coordinatorGroup(whole);
         for (Queued one : queue) {
             if (one.entry().runsScript() && !lookedFor.contains(one)) {
                 if (!calls.mayGo(one.entry(), one.args(), home)) {
@@ -334,12 +334,12 @@ public final class Transactions implements ReplySink {
         awaited = woven ? Awaited.REPLIES : Awaited.NOTHING;
         session.inTransaction(false);
         Pending pending = requests.exec(inner, sink());
-        tellMonitors();
+        notifyMonitors();
         watched.clear();
         if (!woven) {
             forget();
         }
-        router.submitWide(pending, Router.SEVERAL, whole);
+        router.submitCrossGroup(pending, Router.SEVERAL, whole);
         return true;
     }
 
@@ -347,9 +347,9 @@ public final class Transactions implements ReplySink {
         return scripts.isEmpty() ? this : new ScriptReplies(this, scripts, client.loop().scripts());
     }
 
-    private void tellMonitors() {
-        if (!client.front().monitors().none()) {
-            queue.forEach(one -> client.front().monitors().tell(client, one.entry(), one.args(), one.database()));
+    private void notifyMonitors() {
+        if (!client.frontend().monitors().none()) {
+            queue.forEach(one -> client.frontend().monitors().publish(client, one.entry(), one.args(), one.database()));
         }
     }
 
@@ -359,11 +359,11 @@ public final class Transactions implements ReplySink {
         for (int i = 0; i < queue.size(); i++) {
             Queued one = queue.get(i);
             String denied = one.denied().isEmpty()
-                    ? Access.deniedAtExec(client, as.user(), one.entry(), one.args()) : null;
+                    ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args()) : null;
             if (denied != null) {
                 queue.set(i, one.deny(denied));
             }
-            as = InTransaction.accountAfter(one.args(), as, client.front().users());
+            as = InTransaction.accountAfter(one.args(), as, client.frontend().users());
         }
     }
 
@@ -451,7 +451,7 @@ public final class Transactions implements ReplySink {
         }
         int found = router.groupInTransaction(entry, args);
         boolean apart = found < 0 || others(found);
-        if (found == SlotMap.NONE || apart && !router.spansGroups() || !watched.hasRoomFor(args.count())) {
+        if (found == SlotMap.NONE || apart && !router.spansGroups() || !watched.hasCapacityFor(args.count())) {
             refuse(entry, found == SlotMap.NONE ? Router.NOT_SERVED
                     : apart && !router.spansGroups() ? Router.CROSSSLOT : "ERR too many keys are watched");
             return true;
@@ -459,7 +459,7 @@ public final class Transactions implements ReplySink {
         if (found < 0 || args.count() > 2 && router.spansGroups()) {
             // Slots may move meanwhile, and take some of the keys along.
             awaited = Awaited.WATCHED;
-            watched.askEach(router, requests.exec(entry, this), client.front().commands(), router.parts(args));
+            watched.askEach(router, requests.exec(entry, this), client.frontend().commands(), router.parts(args));
             return true;
         }
         Args inner = watched.ask(session.database(), args, found);
@@ -467,7 +467,7 @@ public final class Transactions implements ReplySink {
             requests.answer(entry, RespWriter::ok);
             return true;
         }
-        CommandEntry innerEntry = client.front().commands().find(inner);
+        CommandEntry innerEntry = client.frontend().commands().find(inner);
         awaited = Awaited.WATCHED;
         if (innerEntry == null || !requests.toGroup(innerEntry, inner, found, router.slot(), this)) {
             throw new IllegalStateException("nothing is in flight, and WATCH cannot be sent");
@@ -476,13 +476,13 @@ public final class Transactions implements ReplySink {
     }
 
     private void unwatch() {
-        watched.groups().forEach(each -> tell(watched.release(each), each));
+        watched.groups().forEach(each -> sendCommand(watched.release(each), each));
         watched.clear();
     }
 
     /** Sends a command whose reply nobody waits for. */
-    private void tell(Args args, int to) {
-        CommandEntry entry = client.front().commands().find(args);
+    private void sendCommand(Args args, int to) {
+        CommandEntry entry = client.frontend().commands().find(args);
         Backend backend = router.backendOf(to);
         if (entry != null && backend != null) {
             Pending pending = new Pending().begin(ReplySink.NOBODY, client.loop().loop(), entry);
@@ -575,7 +575,7 @@ public final class Transactions implements ReplySink {
         lookedFor.clear();
         queuedBytes = 0;
         aborted = false;
-        wide = false;
+        crossGroup = false;
         group = SlotMap.NONE;
         slot = SlotMap.NONE;
     }

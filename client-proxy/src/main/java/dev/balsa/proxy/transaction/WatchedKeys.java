@@ -70,7 +70,7 @@ final class WatchedKeys {
         return marks.isEmpty();
     }
 
-    boolean hasRoomFor(int more) {
+    boolean hasCapacityFor(int more) {
         return marks.size() + more <= MAX;
     }
 

@@ -48,7 +48,7 @@ public final class AtNodes {
         String problem = problem(entry, nodes, wanted);
         if (!problem.isEmpty()) {
             reply(request, error(problem));
-        } else if (wanted.equals(ALL) && entry != null && isLookedAt(entry.name())) {
+        } else if (wanted.equals(ALL) && entry != null && isPolled(entry.name())) {
             String words = new String(inner.array(), inner.start(), inner.end() - inner.start(), ISO_8859_1);
             var _ = shared.get(request.protocol() + words, () -> ask(request, inner, nodes, true))
                     .thenAccept(said -> reply(request, said));
@@ -102,7 +102,7 @@ public final class AtNodes {
     }
 
     /** What consoles, {@code balsa top} and {@code balsa status --watch} ask for again and again. */
-    private static boolean isLookedAt(String name) {
+    private static boolean isPolled(String name) {
         return switch (name) {
             case "balsa|backups", "balsa|events", "balsa|history", "balsa|keys", "balsa|slow", "balsa|status" -> true;
             default -> false;

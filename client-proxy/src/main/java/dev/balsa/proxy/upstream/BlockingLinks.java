@@ -45,11 +45,11 @@ final class BlockingLinks {
     /** @param enveloped whether the node is to be told the group */
     void submit(String address, Request request, Args args, int group, boolean enveloped) {
         LinkKey key = new LinkKey(address, request.database(), request.protocol(), Lane.BLOCKING,
-                links.numbered(request, group));
+                links.sessionGroup(request, group));
         ArrayDeque<NodeLink> idle = free.get(key);
         NodeLink link = idle == null ? null : idle.pollLast();
         if (link == null) {
-            link = new NodeLink(key, settings, leaders, loop, links.resumptions());
+            link = new NodeLink(key, settings, leaders, loop, links.sessionRecovery());
             link.onEmpty(this::released);
             all.add(link);
         }

@@ -4,7 +4,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
@@ -56,10 +56,10 @@ final class ChannelLink {
     }
 
     /** Opens the connection when it is time to, and has the node show that it lives. */
-    void look(long nowNanos) {
+    void tick(long nowNanos) {
         Attempt current = attempt;
         if (current != null) {
-            current.look(nowNanos);
+            current.tick(nowNanos);
         } else if (!closed && nowNanos - notBeforeNanos >= 0) {
             connect();
         }
@@ -82,11 +82,11 @@ final class ChannelLink {
     }
 
     void subscribe(ChannelKind kind, ChannelName name) {
-        tell(kind.subscribe(), name);
+        sendCommand(kind.subscribe(), name);
     }
 
     void unsubscribe(ChannelKind kind, ChannelName name) {
-        tell(kind.unsubscribe(), name);
+        sendCommand(kind.unsubscribe(), name);
     }
 
     /** The prefixes that the process wants to hear of are others. */
@@ -110,7 +110,7 @@ final class ChannelLink {
     }
 
     /** Not yet connected: subscribes to everything as soon as it is. */
-    private void tell(String word, ChannelName name) {
+    private void sendCommand(String word, ChannelName name) {
         Attempt current = attempt;
         if (current != null && current.greeted) {
             out.reset();
@@ -166,7 +166,7 @@ final class ChannelLink {
         public void channelActive(ChannelHandlerContext ctx) {
             out.reset();
             words("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
-            words("CLIENT", "SETINFO", "LIB-NAME", FrontWords.LIBRARY);
+            words("CLIENT", "SETINFO", "LIB-NAME", InternalCommands.LIBRARY);
             for (ChannelKind kind : ChannelKind.values()) {
                 subscribe(kind, owner.wanted(kind));
             }
@@ -194,7 +194,7 @@ final class ChannelLink {
                 if (attempt == this && owner.trackedChanges() == asked) {
                     tracks = !prefixes.isEmpty();
                     if (tracks) {
-                        owner.hears(ChannelLink.this, address);
+                        owner.onSubscribed(ChannelLink.this, address);
                     }
                 }
             };
@@ -238,7 +238,7 @@ final class ChannelLink {
             send();
         }
 
-        void look(long nowNanos) {
+        void tick(long nowNanos) {
             if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
                 lost("not connected within " + settings.connectTimeoutMillis() + " ms");
             } else if (nowNanos - heardNanos > SILENCE_MAX_NANOS) {
@@ -356,7 +356,7 @@ final class ChannelLink {
             backoffMillis = Math.min(settings.backoffMaxMillis(), Math.max(BACKOFF_FIRST_MILLIS, backoffMillis * 2));
             notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
             if (!closed) {
-                var _ = loop.schedule(() -> ChannelLink.this.look(System.nanoTime()), backoffMillis,
+                var _ = loop.schedule(() -> ChannelLink.this.tick(System.nanoTime()), backoffMillis,
                         TimeUnit.MILLISECONDS);
             }
             List<Asked> left = List.copyOf(waiting);

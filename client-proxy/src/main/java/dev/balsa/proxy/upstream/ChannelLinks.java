@@ -65,7 +65,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             wanted.put(kind, new LinkedHashSet<>());
             established.put(kind, ConcurrentHashMap.newKeySet());
         }
-        looking = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("Pub/Sub links", this::look),
+        looking = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("Pub/Sub links", this::tick),
                 LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         channels.source(this);
         invalidations.source(this);
@@ -107,7 +107,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                         establishedNames(kind).add(name);
                     }
                 }));
-                unheardMayBeMissed();
+                onTrackingStarted();
                 then.run();
             });
             links.values().forEach(link -> link.whenCaughtUp(once));
@@ -174,17 +174,17 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     }
 
     /** Clients read and keep copies from now on, and a node whose changes do not arrive may come to lead. */
-    private void unheardMayBeMissed() {
+    private void onTrackingStarted() {
         links.forEach((address, link) -> link.missed(link.missed() || !heard.contains(address)));
     }
 
     @Override
-    public boolean hears(String address) {
+    public boolean onSubscribed(String address) {
         return heard.contains(address);
     }
 
     /** From now on the node's changes arrive. */
-    void hears(ChannelLink link, String address) {
+    void onSubscribed(ChannelLink link, String address) {
         heard.add(address);
         if (link.missed()) {
             link.missed(false);
@@ -239,11 +239,11 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
 
     // -- the links ----------------------------------------------------------------------------------------------
 
-    private void look() {
+    private void tick() {
         if (anyWanted() || !links.isEmpty()) {
             follow();
             long now = System.nanoTime();
-            links.values().forEach(link -> link.look(now));
+            links.values().forEach(link -> link.tick(now));
         }
     }
 
@@ -269,7 +269,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                 ChannelLink link = new ChannelLink(this, address, settings, loop);
                 link.missed(!trackedPrefixes.isEmpty());
                 links.put(address, link);
-                link.look(System.nanoTime());
+                link.tick(System.nanoTime());
             }
         }
     }

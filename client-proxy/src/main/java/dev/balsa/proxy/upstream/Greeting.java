@@ -2,7 +2,7 @@ package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 
 /** What a link says first on a new connection. Used once. */
@@ -10,7 +10,7 @@ final class Greeting {
     private final RespWriter text = new RespWriter(128);
     private int replies;
 
-    Greeting(LinkKey key, UpstreamSettings settings, WriteNumbers numbers) {
+    Greeting(LinkKey key, UpstreamSettings settings, OutboundSession numbers) {
         if (key.protocol() == 3) {
             add("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
         } else {
@@ -19,7 +19,7 @@ final class Greeting {
         if (key.database() != 0) {
             add("SELECT", Integer.toString(key.database()));
         }
-        add("CLIENT", "SETINFO", "LIB-NAME", FrontWords.LIBRARY);
+        add("CLIENT", "SETINFO", "LIB-NAME", InternalCommands.LIBRARY);
         add(key.lane() == Lane.BLOCKING ? new String[] {"CLIENT", "ID"} : new String[] {"PING"});
         if (numbers.areWanted()) {
             add(numbers.question());

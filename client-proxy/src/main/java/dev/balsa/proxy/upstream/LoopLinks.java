@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The links of one event loop, and the watch over the nodes behind them. Owned by the loop. */
 final class LoopLinks {
-    private static final int PATIENCE = 5;
+    private static final int TIMEOUT = 5;
 
     private final EventLoop loop;
     private final UpstreamSettings settings;
@@ -33,7 +33,7 @@ final class LoopLinks {
     private final Map<String, Long> failing = new HashMap<>();
     private final BlockingLinks blocking;
     private final Upstreams upstreams;
-    private final Resumptions resumptions;
+    private final SessionRecovery sessionRecovery;
     /** Where the writes of each group go that are numbered. */
     private final Map<Integer, String> writersAt = new HashMap<>();
     private @Nullable NodeLink last;
@@ -43,7 +43,7 @@ final class LoopLinks {
         this.settings = settings;
         this.leaders = leaders;
         this.upstreams = upstreams;
-        resumptions = new Resumptions(loop, upstreams, leaders, this);
+        sessionRecovery = new SessionRecovery(loop, upstreams, leaders, this);
         blocking = new BlockingLinks(loop, settings, leaders, this);
         watching = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("link health check", this::watch),
                 settings.pingMillis(), settings.pingMillis(), TimeUnit.MILLISECONDS);
@@ -52,7 +52,7 @@ final class LoopLinks {
     void submit(String address, Request request, Args args, int group) {
         boolean ordered = !request.spec().isReadOnly() || request.followsWrite();
         boolean keyless = request.spec().firstKey() == 0 && request.spec().keySpecs().isEmpty();
-        int numbered = ordered ? numbered(request, group) : LinkKey.NO_GROUP;
+        int numbered = ordered ? sessionGroup(request, group) : LinkKey.NO_GROUP;
         if (numbered != LinkKey.NO_GROUP && mustWait(address, group)) {
             request.notExecuted(new Refusal.NotLeader(""), args);
             return;
@@ -66,12 +66,12 @@ final class LoopLinks {
             blocking.submit(address, request, args, group, keyless);
             return;
         }
-        Lane lane = keyless && endsLoan(request) ? Lane.LOANS : ordered ? Lane.WRITES : Lane.READS;
+        Lane lane = keyless && endsTransaction(request) ? Lane.LOANS : ordered ? Lane.WRITES : Lane.READS;
         link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
     }
 
     /** The group of a link that numbers writes, for a request that needs one. */
-    int numbered(Request request, int group) {
+    int sessionGroup(Request request, int group) {
         // A message is in no log: the group would say that it has not run, and it would be heard twice.
         if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()
                 || request.spec().has(CommandFlag.PUBSUB)) {
@@ -83,10 +83,10 @@ final class LoopLinks {
         // On a link for all groups, the reply of a step could stand behind a command that waits for this very loan.
         String name = request.spec().name();
         boolean borrows = name.equals("balsa|lend") || name.startsWith("balsa|settle");
-        return !endsLoan(request) && (borrows || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
+        return !endsTransaction(request) && (borrows || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
     }
 
-    private static boolean endsLoan(Request request) {
+    private static boolean endsTransaction(Request request) {
         return switch (request.spec().name()) {
             case "balsa|peek", "balsa|return", "balsa|outcome", "balsa|settled" -> true;
             default -> false;
@@ -103,7 +103,7 @@ final class LoopLinks {
             upstreams.leave(group);
             return true;
         }
-        return resumptions.areUnderWay(group);
+        return sessionRecovery.areUnderWay(group);
     }
 
     /** Another node leads the group: its writes are not sent to others any more. */
@@ -115,8 +115,8 @@ final class LoopLinks {
         }
     }
 
-    Resumptions resumptions() {
-        return resumptions;
+    SessionRecovery sessionRecovery() {
+        return sessionRecovery;
     }
 
     /** The links of requests that wait. */
@@ -159,7 +159,7 @@ final class LoopLinks {
                 return link;
             }
         }
-        NodeLink link = new NodeLink(key, settings, leaders, loop, resumptions);
+        NodeLink link = new NodeLink(key, settings, leaders, loop, sessionRecovery);
         if (key.lane() == Lane.READS) {
             link.successor(this::another);
         }
@@ -222,7 +222,7 @@ final class LoopLinks {
 
     /**
      * The node does not answer. Giving it up makes the outcome of every write that waits there unknown, so that waits
-     * until another node leads, or for {@link #PATIENCE} timeouts: it, or this process, may only have stood still for
+     * until another node leads, or for {@link #TIMEOUT} timeouts: it, or this process, may only have stood still for
      * a moment.
      */
     private void overdue(String address, CompletableFuture<byte[]> pong, long since) {
@@ -233,7 +233,7 @@ final class LoopLinks {
         for (NodeLink link : all()) {
             elsewhere |= link.key().address().equals(address) && link.isLedElsewhere();
         }
-        if (elsewhere || System.nanoTime() - since > PATIENCE * timeoutNanos()) {
+        if (elsewhere || System.nanoTime() - since > TIMEOUT * timeoutNanos()) {
             closeAll(address, "no answer to PING within " + (System.nanoTime() - since) / 1_000_000 + " ms");
             return;
         }
@@ -259,7 +259,7 @@ final class LoopLinks {
 
     void closeAll() {
         watching.cancel(false);
-        resumptions.close();
+        sessionRecovery.close();
         for (NodeLink link : all()) {
             link.close("closing");
         }

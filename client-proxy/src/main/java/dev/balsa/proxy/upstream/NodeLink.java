@@ -3,7 +3,7 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.FrontWords;
+import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -53,11 +53,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final EventLoop loop;
     private final RequestQueue requests = new RequestQueue();
     private final ByteQueue replies = new ByteQueue();
-    private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
-    private final ArrayDeque<InFlight> free = new ArrayDeque<>();
+    private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<InFlightRequest> free = new ArrayDeque<>();
     private final RespReplyDecoder replyDecoder = new RespReplyDecoder();
     private final Runnable flush = this::flush;
-    private final WriteNumbers numbers;
+    private final OutboundSession numbers;
     private final LongReply longReply = new LongReply(this::readOn, this::unwanted);
 
     private State state = State.IDLE;
@@ -79,8 +79,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** Whether replies will come for requests that went to another link. */
     private boolean owesReplies;
 
-    NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop, Resumptions resumptions) {
-        this.numbers = new WriteNumbers(key, resumptions);
+    NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop,
+            SessionRecovery sessionRecovery) {
+        this.numbers = new OutboundSession(key, sessionRecovery);
         this.key = key;
         this.settings = settings;
         this.leaders = leaders;
@@ -130,7 +131,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             refuse(request, group, args);
             return;
         }
-        InFlight entry = free.isEmpty() ? new InFlight() : free.removeLast();
+        InFlightRequest entry = free.isEmpty() ? new InFlightRequest() : free.removeLast();
         entry.request = request;
         entry.group = group;
         entry.begun = false;
@@ -286,7 +287,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Gives the beginning of a long reply to whom it is for, as far as it has come. */
     private void passOn() {
-        InFlight first = inFlight.peekFirst();
+        InFlightRequest first = inFlight.peekFirst();
         if (replies.size() < PART_BYTES || state != State.READY || first == null || key.lane() == Lane.BLOCKING
                 || !first.request().spec().isReadOnly() || !first.request().takesParts()
                 || alone && longReply.isHeldUp()) {
@@ -313,12 +314,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** The first request keeps this link; the others are reads, and are asked again. */
     private void sendOthersElsewhere(NodeLink other) {
         alone = true;
-        InFlight first = inFlight.removeFirst();
+        InFlightRequest first = inFlight.removeFirst();
         requests.remove(first);
         owesReplies = !inFlight.isEmpty();
         requests.sendNoMore();
         while (!inFlight.isEmpty()) {
-            InFlight entry = inFlight.removeFirst();
+            InFlightRequest entry = inFlight.removeFirst();
             Request request = entry.request();
             int group = entry.group;
             boolean enveloped = entry.envelopeWords > 0;
@@ -382,18 +383,18 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void answer(InFlight entry, byte[] bytes, int from, int length) {
+    private void answer(InFlightRequest entry, byte[] bytes, int from, int length) {
         Request request = entry.request();
         boolean whole = requests.isSent(entry);
         String error = bytes[from] == '-' && !entry.begun ? errorLine(bytes, from, length) : "";
-        if (numbers.count() && error.equals(FrontWords.UNKNOWN)) {
+        if (numbers.count() && error.equals(InternalCommands.UNKNOWN)) {
             inFlight.addFirst(entry);
             lost(attempt, "it leads no longer");
             return;
         }
         numbers.answered(length);
         release(request, whole);
-        if (error.equals(FrontWords.UNKNOWN)) {
+        if (error.equals(InternalCommands.UNKNOWN)) {
             requests.remove(entry);
             recycle(entry);
             request.outcomeUnknown(key.address() + " leads no longer");
@@ -448,7 +449,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 : new Refusal.Busy(line.substring("TRYAGAIN ".length()));
     }
 
-    private void recycle(InFlight entry) {
+    private void recycle(InFlightRequest entry) {
         entry.request = null;
         entry.kept = null;
         if (free.size() < FREE_MAX) {
@@ -485,7 +486,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection because the client behind it is gone; its request's outcome is unknown. */
     void abandon() {
-        for (InFlight entry : inFlight) {
+        for (InFlightRequest entry : inFlight) {
             entry.group = -1;
         }
         lost(attempt, "the client is gone");
@@ -510,11 +511,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (old != null) {
             var _ = old.close();
         }
-        Resumptions.Resumption resumption = numbers.lost(key.address() + ": " + reason);
+        SessionRecovery.Recovery resumption = numbers.lost(key.address() + ": " + reason);
         // What is submitted while the others are told is still to be sent.
         long sent = requests.sendNoMore();
         for (int left = inFlight.size(); left > 0; left--) {
-            InFlight entry = inFlight.removeFirst();
+            InFlightRequest entry = inFlight.removeFirst();
             Request request = entry.request();
             int group = entry.group;
             // A read that waited for what is new is not asked again: that may have come in between.
@@ -522,7 +523,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                     || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
             boolean unknown = entry.end <= sent && lostForGood;
             release(request, entry.end <= sent);
-            if (resumption.takes(request, unknown && group >= 0)) {
+            if (resumption.tryAccept(request, unknown && group >= 0)) {
                 resumption.add(request, requests.giveBack(entry));
                 recycle(entry);
             } else if (unknown) {
@@ -560,14 +561,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Whether the first request was the first at the last call, too, and its group has another leader. */
     boolean waitsAtFormerLeader() {
-        InFlight first = inFlight.peekFirst();
+        InFlightRequest first = inFlight.peekFirst();
         return first != null && first.isSeenAgain() && !first.begun && first.isLedElsewhere(leaders, key.address());
     }
 
     /** Has the leaders of the groups looked for whose requests wait here. */
     void suspectLeaders() {
         int last = -1;
-        for (InFlight entry : inFlight) {
+        for (InFlightRequest entry : inFlight) {
             if (entry.group >= 0 && entry.group != last) {
                 last = entry.group;
                 leaders.suspect(last, key.address());

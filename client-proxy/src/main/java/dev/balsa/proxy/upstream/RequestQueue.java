@@ -39,7 +39,7 @@ final class RequestQueue {
         return added - sent;
     }
 
-    boolean isSent(InFlight entry) {
+    boolean isSent(InFlightRequest entry) {
         return entry.end <= sent;
     }
 
@@ -49,7 +49,7 @@ final class RequestQueue {
      * @param group whose it is, if the node is to be told; else -1
      * @param alone whether nothing else is here until it is answered
      */
-    void add(InFlight entry, Request request, Args args, int group, boolean alone) {
+    void add(InFlightRequest entry, Request request, Args args, int group, boolean alone) {
         long origin = request.spec().isWrite() ? request.origin() : 0;
         int words = (origin != 0 ? 3 : 0) + (group >= 0 ? 3 : 0);
         int before = bytes.size();
@@ -109,7 +109,7 @@ final class RequestQueue {
      *
      * @param last the entry that was added last
      */
-    ByteBuf next(ByteBufAllocator allocator, InFlight last) {
+    ByteBuf next(ByteBufAllocator allocator, InFlightRequest last) {
         Args kept = last.kept;
         int ofKept = kept == null ? 0 : (int) Math.min(unsent(), argumentBytes(kept));
         int ofQueue = (int) (unsent() - ofKept);
@@ -132,13 +132,13 @@ final class RequestQueue {
     }
 
     /** The oldest request was answered. */
-    void remove(InFlight entry) {
+    void remove(InFlightRequest entry) {
         bytes.consumed(entry.bytes);
         entry.bytes = 0;
     }
 
     /** Removes the oldest request, which is returned as it was submitted. Valid until the next call. */
-    Args giveBack(InFlight entry) {
+    Args giveBack(InFlightRequest entry) {
         Args kept = entry.kept;
         if (kept != null) {
             remove(entry);

@@ -42,7 +42,7 @@ class KeepaliveTest {
     private List<Object> ofNewClient(int port, List<ChannelOption<?>> names) throws IOException {
         try (RawClient client = new RawClient(port)) {
             long id = Long.parseLong(client.call("CLIENT ID").substring(1));
-            return options(cluster.front.clients().select(any -> any.id() == id).getFirst(), names);
+            return options(cluster.frontend.clients().select(any -> any.id() == id).getFirst(), names);
         }
     }
 
@@ -65,7 +65,7 @@ class KeepaliveTest {
     void so_it_is_without_epoll() throws IOException {
         EventLoopGroup loops = RespServer.newLoops(1, IoTransport.NIO);
         cluster.settings.keepaliveSeconds(60);
-        try (RespServer server = RespServer.listen(cluster.front, Mode.PLAIN,
+        try (RespServer server = RespServer.listen(cluster.frontend, Mode.PLAIN,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loops)) {
             List<ChannelOption<?>> names = List.of(ChannelOption.SO_KEEPALIVE,
                     NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),

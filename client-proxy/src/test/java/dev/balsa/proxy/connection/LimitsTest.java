@@ -55,9 +55,9 @@ class LimitsTest {
                 assertThat(third.isClosedByServer()).isTrue();
             }
             assertThat(first.call("PING")).isEqualTo("+PONG");
-            assertThat(cluster.front.stats().connectionsRejected()).isEqualTo(1);
+            assertThat(cluster.frontend.stats().connectionsRejected()).isEqualTo(1);
         }
-        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.clients().count() == 0);
+        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 0);
         try (RawClient again = new RawClient(port)) {
             assertThat(again.call("PING")).isEqualTo("+PONG");
         }
@@ -93,7 +93,7 @@ class LimitsTest {
                 }
             }).isInstanceOf(IOException.class);
             assertThat(small.call("PING")).isEqualTo("+PONG");
-            assertThat(cluster.front.stats().evictedClients()).isEqualTo(1);
+            assertThat(cluster.frontend.stats().evictedClients()).isEqualTo(1);
         }
     }
 
@@ -115,7 +115,7 @@ class LimitsTest {
             }
             assertThat(large.isClosedByServer()).isTrue();
             assertThat(small.call("PING")).isEqualTo("+PONG");
-            assertThat(cluster.front.stats().evictedClients()).isEqualTo(1);
+            assertThat(cluster.frontend.stats().evictedClients()).isEqualTo(1);
             assertThat(small.call("CLIENT LIST").lines().filter(line -> line.contains("flags=e"))).hasSize(1);
         }
     }
@@ -126,7 +126,7 @@ class LimitsTest {
             client.send(bytes("PING\r\n*1\r\n$x\r\nPING\r\n"));
             assertThat(client.replies(2)).containsExactly("+PONG", "-ERR Protocol error: invalid bulk length");
             assertThat(client.isClosedByServer()).isTrue();
-            assertThat(cluster.front.stats().protocolErrors()).isEqualTo(1);
+            assertThat(cluster.frontend.stats().protocolErrors()).isEqualTo(1);
         }
     }
 
@@ -177,9 +177,9 @@ class LimitsTest {
                 gets.writeBytes(RawClient.frame("GET", "big"));
             }
             bad.send(gets.toByteArray());
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.stats().outputLimitDisconnections() == 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
             assertThat(good.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.clients().count() == 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 1);
         }
     }
 
@@ -193,7 +193,7 @@ class LimitsTest {
                 gets.writeBytes(RawClient.frame("GET", "big"));
             }
             bad.send(gets.toByteArray());
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.stats().outputLimitDisconnections() == 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
         }
     }
 
@@ -255,7 +255,7 @@ class LimitsTest {
                 clients.add(client);
                 assertThat(client.call("SET k" + i + " v")).isEqualTo("+OK");
             }
-            assertThat(cluster.front.clients().count()).isEqualTo(2000);
+            assertThat(cluster.frontend.clients().count()).isEqualTo(2000);
             long each = (used() - before) / 2000;
             System.out.println("bytes of heap per connection, the test's own client included: " + each);
             assertThat(each).isLessThan(16 << 10);
@@ -267,7 +267,7 @@ class LimitsTest {
                 client.close();
             }
         }
-        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.clients().count() == 0);
+        await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().count() == 0);
     }
 
     private static long used() {

@@ -84,7 +84,7 @@ class LongPipelineTest {
             writeThenRead(client.socket(), repeated(REQUESTS, RawClient.frame("GET", KEY)),
                     repeated(REQUESTS, bytes("$400\r\n" + VALUE + "\r\n")));
             assertThat(client.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.replyMemory().bytes() < 1 << 20);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
         }
     }
 
@@ -140,10 +140,10 @@ class LongPipelineTest {
                     // It was cut off.
                 }
             });
-            await().atMost(40, TimeUnit.SECONDS).until(() -> cluster.front.stats().outputLimitDisconnections() == 1);
+            await().atMost(40, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);
             writer.join();
             assertThat(good.call("PING")).isEqualTo("+PONG");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.replyMemory().bytes() < 1 << 20);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.replyMemory().bytes() < 1 << 20);
         }
     }
 }

@@ -32,7 +32,7 @@ class LongRequestsTest {
     }
 
     private RequestMemory memory() {
-        return cluster.front.requestMemory(Mode.PLAIN);
+        return cluster.frontend.requestMemory(Mode.PLAIN);
     }
 
     private void takeAll() {
@@ -70,7 +70,7 @@ class LongRequestsTest {
             requests.writeBytes(set("b"));
             client.send(requests.toByteArray());
             await().atMost(20, TimeUnit.SECONDS)
-                    .until(() -> cluster.front.stats().netInputBytes() > LONG_BYTES + requests.size());
+                    .until(() -> cluster.frontend.stats().netInputBytes() > LONG_BYTES + requests.size());
             for (int i = 0; i < 20; i++) {
                 assertThat(client.reply()).startsWith("$" + LONG_BYTES);
             }
@@ -88,7 +88,7 @@ class LongRequestsTest {
             requests.writeBytes(RawClient.frame("BLPOP", "jobs", "0"));
             client.send(requests.toByteArray());
             assertThat(client.reply()).isEqualTo("+OK");
-            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.front.clients().blocked() == 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> cluster.frontend.clients().blocked() == 1);
             await().atMost(20, TimeUnit.SECONDS).until(() -> memory().bytes() == 0);
         }
     }

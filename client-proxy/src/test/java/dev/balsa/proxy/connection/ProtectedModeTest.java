@@ -38,7 +38,7 @@ class ProtectedModeTest {
 
     @BeforeEach
     void protect() {
-        cluster.front.users().links().secret("dummy", true);
+        cluster.frontend.users().links().secret("dummy", true);
         cluster.settings.protectedMode(true);
     }
 
@@ -48,7 +48,7 @@ class ProtectedModeTest {
     }
 
     private int listen(Mode mode) throws IOException {
-        return RespServer.listen(cluster.front, mode, new InetSocketAddress("0.0.0.0", 0), cluster.loops()).port();
+        return RespServer.listen(cluster.frontend, mode, new InetSocketAddress("0.0.0.0", 0), cluster.loops()).port();
     }
 
     private RawClient stranger(int port) throws IOException {
@@ -64,7 +64,7 @@ class ProtectedModeTest {
                     .endsWith("in order for the server to start accepting connections from the outside.");
             assertThat(client.isClosedByServer()).isTrue();
             assertThat(local.call("PING")).isEqualTo("+PONG");
-            assertThat(cluster.front.clients().count()).isEqualTo(1);
+            assertThat(cluster.frontend.clients().count()).isEqualTo(1);
         }
         cluster.settings.protectedMode(false);
         try (RawClient client = stranger(port)) {

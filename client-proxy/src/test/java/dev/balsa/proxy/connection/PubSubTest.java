@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ class PubSubTest {
 
     @Test
     void a_client_that_does_not_read_its_messages_is_cut_off_and_others_go_on() throws IOException {
-        cluster.settings.messagesLimit(new FrontSettings.OutputLimit(1 << 20, 0, 0));
+        cluster.settings.messagesLimit(new FrontendSettings.OutputLimit(1 << 20, 0, 0));
         int port = cluster.listen(Mode.PLAIN);
         try (RawClient slow = new RawClient(port); RawClient quick = new RawClient(port);
                 RawClient publisher = new RawClient(port)) {
@@ -39,7 +39,7 @@ class PubSubTest {
                 publisher.call("PUBLISH c " + message);
                 assertThat(quick.reply()).endsWith(message);
             }
-            assertThat(cluster.front.stats().outputLimitDisconnections()).isEqualTo(1);
+            assertThat(cluster.frontend.stats().outputLimitDisconnections()).isEqualTo(1);
             assertThat(publisher.call("PUBLISH c again")).isEqualTo(":1");
             assertThat(quick.reply()).endsWith("again");
         }

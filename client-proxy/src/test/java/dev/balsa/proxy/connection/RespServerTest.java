@@ -46,7 +46,7 @@ class RespServerTest {
                     clients.add(new RawClient(port));
                 }
                 var _ = loop.schedule(
-                        () -> afterOneTurn.complete(cluster.front.clients().count()), 0, TimeUnit.NANOSECONDS);
+                        () -> afterOneTurn.complete(cluster.frontend.clients().count()), 0, TimeUnit.NANOSECONDS);
                 return null;
             }).get();
             assertThat(afterOneTurn.get()).isEqualTo(100);

@@ -9,7 +9,7 @@ import dev.balsa.proxy.FakeGroup;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RequestBytes;
-import dev.balsa.proxy.front.FrontStats;
+import dev.balsa.proxy.front.FrontendStats;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.util.Arrays;
@@ -391,7 +391,7 @@ class RoutingTest {
             client.call("GET a");
             client.call("GET");
             client.call("RENAME nope {nope}2");
-            FrontStats stats = cluster.front.stats();
+            FrontendStats stats = cluster.frontend.stats();
             assertThat(stats.commandsProcessed()).isEqualTo(3);
             assertThat(stats.netInputBytes()).isGreaterThan(80);
             assertThat(stats.errorStats()).containsEntry("ERR", 2L);
@@ -402,28 +402,29 @@ class RoutingTest {
     }
 
     @Test
-    void a_front_is_told_of_an_unknown_outcome_and_a_client_of_the_same_port_is_closed() throws IOException {
+    void a_frontend_is_told_of_an_unknown_outcome_and_a_client_of_the_same_port_is_closed() throws IOException {
         group(1).refuse = (request, _) -> {
             request.outcomeUnknown("the leader is gone");
             return true;
         };
-        try (RawClient front = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
-            assertThat(front.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
-            assertThat(front.call("SET b 1")).startsWith("-UNKNOWN ");
-            assertThat(front.call("PING")).isEqualTo("+PONG");
+        try (RawClient frontend = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(frontend.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
+            assertThat(frontend.call("SET b 1")).startsWith("-UNKNOWN ");
+            assertThat(frontend.call("PING")).isEqualTo("+PONG");
             client.send("SET", "b", "1");
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void what_a_client_brings_for_a_slot_that_has_moved_is_passed_on_but_not_what_a_front_brings() throws IOException {
-        try (RawClient front = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
-            assertThat(front.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
+    void what_a_client_brings_for_a_slot_that_has_moved_is_passed_on_but_not_what_a_frontend_brings()
+            throws IOException {
+        try (RawClient frontend = connect(Mode.CLUSTER); RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(frontend.call("CLIENT SETINFO LIB-NAME balsa-front")).isEqualTo("+OK");
             assertThat(client.call("SET b here")).isEqualTo("+OK");
             cluster.onward = new FakeGroup(null);
             assertThat(client.call("GET b")).isEqualTo("$-1");
-            assertThat(front.call("GET b")).isEqualTo("$4 here");
+            assertThat(frontend.call("GET b")).isEqualTo("$4 here");
         }
     }
 

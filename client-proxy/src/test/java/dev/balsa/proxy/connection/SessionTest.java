@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.FrontSettings.DebugAccess;
+import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
 import dev.balsa.proxy.front.Session;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
@@ -104,7 +104,7 @@ class SessionTest {
             says("DEBUG OBJECT k", "-ERR not in the fake: DEBUG");
             says("DEBUG foo", "-ERR unknown subcommand or wrong number of arguments for 'foo'. Try DEBUG HELP.");
         }
-        assertThat(new Session(Mode.PLAIN, false, cluster.front.users()).mayDebug(
+        assertThat(new Session(Mode.PLAIN, false, cluster.frontend.users()).mayDebug(
                 cluster.settings.debugAccess(DebugAccess.LOCAL)))
                 .isFalse();
     }

@@ -11,10 +11,10 @@ class MetricsTextTest {
 
     @Test
     void a_family_is_described_once_and_labels_are_escaped() {
-        text.begin(new Figure.Family("gauge", "a_bytes", "One\nline."))
+        text.begin(new Metric.Family("gauge", "a_bytes", "One\nline."))
                 .sample(1L << 40, "kind", "a\"b\\c\n")
                 .sample(0.5, "x", "1", "y", "2");
-        text.all(List.of(Figure.counter("b_total", "Both.", of -> of)), 3);
+        text.all(List.of(Metric.counter("b_total", "Both.", of -> of)), 3);
         assertThat(text).hasToString("""
                 # HELP a_bytes One\\nline.
                 # TYPE a_bytes gauge
@@ -32,7 +32,7 @@ class MetricsTextTest {
         durations.record(60_000);
         durations.record(400_000_000);
         durations.record(60_000_000_000L);
-        text.begin(new Figure.Family("histogram", "a_seconds", "Took.")).histogram(durations, "cmd", "get");
+        text.begin(new Metric.Family("histogram", "a_seconds", "Took.")).histogram(durations, "cmd", "get");
         assertThat(text.toString().lines()).contains(
                 "# TYPE a_seconds histogram",
                 "a_seconds_bucket{cmd=\"get\",le=\"5.0E-5\"} 0",

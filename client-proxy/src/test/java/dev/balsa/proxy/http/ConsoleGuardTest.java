@@ -30,7 +30,7 @@ class ConsoleGuardTest {
     }
 
     private String told(ConsoleGuard guard, HttpHeaders headers, boolean local) {
-        Answer refusal = guard.commands(headers, local, cluster.front);
+        Answer refusal = guard.commands(headers, local, cluster.frontend);
         return refusal == null ? "welcome" : new String(refusal.body(), StandardCharsets.UTF_8);
     }
 

@@ -38,13 +38,13 @@ import org.junit.jupiter.api.Timeout;
 class ConsoleTest {
     private static final Path SOURCE = Path.of("src/main/resources/console");
     private static final int PACKED_MAX_BYTES = 100 << 10;
-    private static final int PATIENCE_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private final FakeCluster cluster = new FakeCluster(1, null);
     private final HttpClient browser = HttpClient.newHttpClient();
     private HttpPort http;
 
-    private static final class Nothing implements Figures {
+    private static final class Nothing implements MetricsSource {
         @Override
         public @Nullable String unready() {
             return null;
@@ -72,7 +72,7 @@ class ConsoleTest {
         }
 
         void await(String reply) {
-            Awaitility.await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).untilAsserted(
+            Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).untilAsserted(
                     () -> assertThat(text()).isEqualTo(reply));
         }
     }
@@ -81,7 +81,7 @@ class ConsoleTest {
     void open() throws IOException {
         HttpConfig config = new HttpConfig(0, List.of("127.0.0.1"), false, false, Set.of());
         http = HttpPort.listen(config, new Tls(), cluster.loops());
-        http.serve(new Nothing(), cluster.front);
+        http.serve(new Nothing(), cluster.frontend);
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class ConsoleTest {
     private WebSocket connect(Heard heard, String origin) {
         return browser.newWebSocketBuilder().header("Origin", origin)
                 .buildAsync(URI.create("ws://127.0.0.1:" + http.port() + "/resp"), heard)
-                .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private WebSocket connect(Heard heard) {
@@ -106,11 +106,12 @@ class ConsoleTest {
     }
 
     private static void send(CompletableFuture<?> sent) {
-        var _ = sent.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        var _ = sent.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private void awaitNobody() {
-        Awaitility.await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> cluster.front.clients().count() == 0);
+        Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .until(() -> cluster.frontend.clients().count() == 0);
     }
 
     @Test
@@ -127,7 +128,7 @@ class ConsoleTest {
         send(socket.sendBinary(bytes(set.substring(60)), false));
         send(socket.sendBinary(bytes("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), true));
         heard.await("+OK\r\n" + value);
-        assertThat(cluster.front.clients().list()).contains(" cmd=get ").containsOnlyOnce(" addr=127.0.0.1:");
+        assertThat(cluster.frontend.clients().list()).contains(" cmd=get ").containsOnlyOnce(" addr=127.0.0.1:");
         send(socket.sendClose(WebSocket.NORMAL_CLOSURE, ""));
         awaitNobody();
     }
@@ -141,8 +142,8 @@ class ConsoleTest {
         heard.await("-NOAUTH Authentication required.\r\n");
         cluster.settings.maxclients(1);
         connect(new Heard());
-        Awaitility.await().until(() -> cluster.front.stats().connectionsRejected() == 1);
-        assertThat(cluster.front.clients().count()).isEqualTo(1);
+        Awaitility.await().until(() -> cluster.frontend.stats().connectionsRejected() == 1);
+        assertThat(cluster.frontend.clients().count()).isEqualTo(1);
     }
 
     @Test
@@ -152,11 +153,11 @@ class ConsoleTest {
                 .cause().isInstanceOfSatisfying(WebSocketHandshakeException.class,
                         refused -> assertThat(refused.getResponse().statusCode()).isEqualTo(403));
         WebSocket tooMuch = connect(new Heard());
-        Awaitility.await().until(() -> cluster.front.stats().connectionsReceived() == 1);
+        Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 1);
         var _ = tooMuch.sendBinary(ByteBuffer.allocate((1 << 20) + 1), true);
         awaitNobody();
         var _ = connect(new Heard()).sendText("PING\r\n", true);
-        Awaitility.await().until(() -> cluster.front.stats().connectionsReceived() == 2);
+        Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 2);
         awaitNobody();
     }
 

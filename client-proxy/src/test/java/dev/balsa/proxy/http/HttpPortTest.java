@@ -3,7 +3,7 @@ package dev.balsa.proxy.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
-import dev.balsa.proxy.figure.Figure;
+import dev.balsa.proxy.figure.Metric;
 import dev.balsa.proxy.figure.MetricsText;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.proxy.tls.Tls;
@@ -44,7 +44,7 @@ class HttpPortTest {
     private HttpPort http;
 
     /** Says what it is told to. */
-    private static final class Told implements Figures {
+    private static final class Told implements MetricsSource {
         private final AtomicInteger written = new AtomicInteger();
         private volatile @Nullable String unready;
 
@@ -55,7 +55,7 @@ class HttpPortTest {
 
         @Override
         public void write(MetricsText text) {
-            text.all(List.of(Figure.gauge("written", "How often.", AtomicInteger::incrementAndGet)), written);
+            text.all(List.of(Metric.gauge("written", "How often.", AtomicInteger::incrementAndGet)), written);
         }
     }
 
@@ -96,7 +96,7 @@ class HttpPortTest {
     void who_starts_is_alive_but_not_ready_and_so_is_who_stops() throws Exception {
         assertThat(told(get("/livez"))).isEqualTo("200 alive");
         assertThat(told(get("/metrics"))).isEqualTo("503 this process is starting");
-        http.serve(process, cluster.front);
+        http.serve(process, cluster.frontend);
         assertThat(told(get("/readyz"))).isEqualTo("200 ready");
         http.leave();
         assertThat(told(get("/metrics"))).isEqualTo("503 this process is stopping");
@@ -106,13 +106,13 @@ class HttpPortTest {
     @Test
     void whoever_may_run_info_reads_figures_and_reasons_and_others_do_not() throws Exception {
         process.unready = "group 1 has no leader";
-        http.serve(process, cluster.front);
+        http.serve(process, cluster.frontend);
         assertThat(told(get("/readyz"))).isEqualTo("503 group 1 has no leader");
         assertThat(get("/metrics").body()).contains("\nredis_connected_clients 0\n", "\nwritten 1\n");
 
         cluster.settings.requirepass("dummy");
-        cluster.front.users().configure(List.of("prometheus", "on", ">secret", "+info"));
-        cluster.front.users().configure(List.of("app", "on", ">secret", "~*", "+get"));
+        cluster.frontend.users().configure(List.of("prometheus", "on", ">secret", "+info"));
+        cluster.frontend.users().configure(List.of("app", "on", ">secret", "~*", "+get"));
         assertThat(told(get("/readyz"))).isEqualTo("503 not ready: whoever may run INFO is told why");
         HttpResponse<String> refused = get("/metrics");
         assertThat(refused.statusCode()).isEqualTo(401);
@@ -122,7 +122,7 @@ class HttpPortTest {
         assertThat(get("/metrics", ":dummy").statusCode()).isEqualTo(200);
         assertThat(told(get("/metrics", "app:secret"))).startsWith("403 user app may not run INFO");
         assertThat(get("/metrics", "prometheus:wrong").statusCode()).isEqualTo(401);
-        assertThat(cluster.front.aclLog().newest(1)).singleElement()
+        assertThat(cluster.frontend.aclLog().newest(1)).singleElement()
                 .satisfies(entry -> assertThat(entry.user()).isEqualTo("prometheus"));
         assertThat(told(get("/livez"))).isEqualTo("200 alive");
     }
@@ -185,7 +185,7 @@ class HttpPortTest {
             HttpConfig secured = new HttpConfig(0, List.of("127.0.0.1"), true, false, Set.of());
             try (HttpPort secure = HttpPort.listen(secured, tls, cluster.loops());
                     HttpClient browser = HttpClient.newBuilder().sslContext(Tls.forTools(visitor, false)).build()) {
-                secure.serve(process, cluster.front);
+                secure.serve(process, cluster.frontend);
                 String body = browser.send(
                         HttpRequest.newBuilder(URI.create("https://localhost:" + secure.port() + "/metrics")).build(),
                         HttpResponse.BodyHandlers.ofString()).body();

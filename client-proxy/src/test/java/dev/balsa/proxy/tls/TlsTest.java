@@ -168,7 +168,7 @@ class TlsTest {
         assertRefused(listen(Mode.PLAIN, ClientAuth.REQUIRE), null);
         assertThat(connect(listen(Mode.PLAIN, ClientAuth.OPTIONAL), null, "ca.crt").call("PING")).isEqualTo("+PONG");
         assertThat(connect(listen(Mode.PLAIN, ClientAuth.NONE), null, "ca.crt").call("PING")).isEqualTo("+PONG");
-        Awaitility.await().until(() -> cluster.front.clients().count() == 2);
+        Awaitility.await().until(() -> cluster.frontend.clients().count() == 2);
     }
 
     @Test
@@ -210,7 +210,7 @@ class TlsTest {
             assertThat(silent.getInputStream().readAllBytes().length).isLessThan(16);
             assertThat(slow.getInputStream().readAllBytes().length).isLessThan(16);
         }
-        Awaitility.await().until(() -> cluster.front.clients().count() == 0);
+        Awaitility.await().until(() -> cluster.frontend.clients().count() == 0);
     }
 
     @Test
@@ -219,7 +219,7 @@ class TlsTest {
         int port = listen(Mode.PLAIN, ClientAuth.NONE);
         assertThat(connect(port, null, "ca.crt").call("PING")).isEqualTo("+PONG");
         assertThatThrownBy(() -> connect(port, null, "ca.crt")).isInstanceOf(IOException.class);
-        assertThat(cluster.front.stats().connectionsRejected()).isEqualTo(1);
+        assertThat(cluster.frontend.stats().connectionsRejected()).isEqualTo(1);
     }
 
     @Test

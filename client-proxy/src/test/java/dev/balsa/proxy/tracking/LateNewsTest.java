@@ -109,8 +109,8 @@ class LateNewsTest extends ScriptedNodes {
     }
 
     private static void changed(FakeCluster cluster) {
-        cluster.front.invalidations().changed(List.of(new byte[] {'k'}), 0);
-        cluster.front.invalidations().send();
+        cluster.frontend.invalidations().changed(List.of(new byte[] {'k'}), 0);
+        cluster.frontend.invalidations().send();
     }
 
     @Test

@@ -43,7 +43,7 @@ public final class Archive {
                 }
             }
         }
-        found.sort(Comparator.comparing(Backup::moment));
+        found.sort(Comparator.comparing(Backup::recoveryPoint));
         return found;
     }
 
@@ -96,7 +96,7 @@ public final class Archive {
         }
         return new End(log.isEmpty() ? backup.stream() : log.getLast().piece().stream(),
                 log.isEmpty() ? backup.to() : log.getLast().to(),
-                Mark.last(new String(tail, StandardCharsets.ISO_8859_1)));
+                RecoveryPointMarker.last(new String(tail, StandardCharsets.ISO_8859_1)));
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Archive {
         List<Store.Item> items = store.list("");
         List<Backup> all = backups(items);
         int gone = 0;
-        while (gone + 1 < all.size() && !all.get(gone + 1).moment().isAfter(since)) {
+        while (gone + 1 < all.size() && !all.get(gone + 1).recoveryPoint().isAfter(since)) {
             Backup old = all.get(gone++);
             // Without its manifest it is no backup any more, whenever this ends.
             store.delete(old.id() + Backup.MANIFEST);
@@ -128,10 +128,10 @@ public final class Archive {
 
     /** Whether a name is that of a part of the log which none of the remaining backups needs. */
     private static boolean isObsolete(String name, List<Backup> left) {
-        Instant oldest = left.getFirst().moment();
+        Instant oldest = left.getFirst().recoveryPoint();
         LogPiece piece = LogPiece.of(name);
         if (piece != null) {
-            return piece.moment().isBefore(oldest) && left.stream()
+            return piece.recoveryPoint().isBefore(oldest) && left.stream()
                     .noneMatch(backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
         }
         LogJoint joint = LogJoint.of(name);

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * Everything at one moment, by its manifest. Immutable.
  *
  * @param id begins with the time
- * @param moment that it is the state of
+ * @param recoveryPoint that it is the state of
  * @param stream in which a node has told of each change
  * @param from place in the stream where the changes in it begin
  * @param to place in the stream that is the moment
  * @param users null if the backup has none
  */
-public record Backup(String id, Instant moment, String stream, long from, long to, Part data, Part changes,
+public record Backup(String id, Instant recoveryPoint, String stream, long from, long to, Part data, Part changes,
         @Nullable Part users, int revision) {
     static final int REVISION = 2;
     static final String USERS = "/users.acl";
@@ -65,7 +65,7 @@ public record Backup(String id, Instant moment, String stream, long from, long t
 
     byte[] manifest() {
         String text = REMARK + "backup " + VERSION + "\n"
-                + REMARK + "moment " + moment.toEpochMilli() + "\n"
+                + REMARK + "moment " + recoveryPoint.toEpochMilli() + "\n"
                 + REMARK + "stream " + stream + "\n"
                 + REMARK + "from " + from + "\n"
                 + REMARK + "to " + to + "\n"
@@ -79,7 +79,7 @@ public record Backup(String id, Instant moment, String stream, long from, long t
     }
 
     static Backup of(String id, byte[] manifest) throws IOException {
-        if (SealedStore.isSealed(manifest)) {
+        if (EncryptedStore.isEncrypted(manifest)) {
             throw new UserError("the backup " + id + " is sealed: name its key with --key-file");
         }
         Map<String, String> said = new HashMap<>();

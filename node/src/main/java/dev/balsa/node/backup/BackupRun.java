@@ -36,7 +36,7 @@ public final class BackupRun {
         try (Origin.Copy copy = origin.copy()) {
             Backup.Part data = put(store, id + Backup.DATA, into -> copy.data(into, progress));
             byte[] changes = copy.changes();
-            long millis = lastMoment(changes);
+            long millis = lastRecoveryPoint(changes);
             List<String> users = origin.users();
             Backup backup = new Backup(id, Instant.ofEpochMilli(millis), copy.stream(), copy.from(),
                     copy.from() + changes.length, data, put(store, id + Backup.CHANGES, into -> into.write(changes)),
@@ -97,20 +97,20 @@ public final class BackupRun {
     }
 
     /** The changes end with a moment, or they are not whole. */
-    private static long lastMoment(byte[] changes) throws IOException {
+    private static long lastRecoveryPoint(byte[] changes) throws IOException {
         RespDecoder decoder = new RespDecoder(ANY_SIZE);
         Args command = new Args();
-        long millis = Mark.NONE;
+        long millis = RecoveryPointMarker.NONE;
         for (int at = 0; at < changes.length; ) {
             int length = decoder.decode(changes, at, changes.length, command);
             if (length <= 0) {
-                millis = Mark.NONE;
+                millis = RecoveryPointMarker.NONE;
                 break;
             }
             at += length;
-            millis = Mark.millis(command);
+            millis = RecoveryPointMarker.millis(command);
         }
-        if (millis == Mark.NONE) {
+        if (millis == RecoveryPointMarker.NONE) {
             throw new IOException("the node has closed the connection before its copy was whole");
         }
         return millis;

@@ -57,20 +57,20 @@ final class CutSearch {
     @Nullable Cut run(AofReader in, long first) throws IOException {
         Args command = new Args();
         long transaction = -1;
-        long last = Mark.NONE;
+        long last = RecoveryPointMarker.NONE;
         while (in.next(command)) {
             long at = in.offset();
             long behind = at + command.end() - command.start();
             transaction = command.is(0, "MULTI") ? at : transaction;
-            long millis = Mark.millis(command);
-            if (millis != Mark.NONE) {
+            long millis = RecoveryPointMarker.millis(command);
+            if (millis != RecoveryPointMarker.NONE) {
                 points.put(at, millis);
                 if (millis > untilMillis && !before.isEmpty()) {
                     break;
                 }
                 last = millis;
             }
-            if (before.isEmpty() && millis != Mark.NONE && behind >= first && isCloser(millis)) {
+            if (before.isEmpty() && millis != RecoveryPointMarker.NONE && behind >= first && isCloser(millis)) {
                 found = new Cut(behind, last, points.size());
                 if (millis == untilMillis) {
                     break;

@@ -54,7 +54,7 @@ public final class LogIndex {
     /** Returns the last recovery point that the log of a backup reaches; without a log, that of the backup. */
     public Instant end(Backup backup) {
         Instant end = route(backup.stream(), backup.to()).end();
-        return end.equals(Instant.MIN) ? backup.moment() : end;
+        return end.equals(Instant.MIN) ? backup.recoveryPoint() : end;
     }
 
     /** Returns a segment that lies behind a gap at the end of a backup's log, or null if there is none. */
@@ -69,7 +69,7 @@ public final class LogIndex {
     private Route route(String stream, long start) {
         List<Part> own = chain(pieces.getOrDefault(stream, List.of()), start);
         long end = own.isEmpty() ? start : own.getLast().to();
-        Route best = own.isEmpty() ? Route.EMPTY : new Route(own, null, own.getLast().piece().moment());
+        Route best = own.isEmpty() ? Route.EMPTY : new Route(own, null, own.getLast().piece().recoveryPoint());
         for (LogJoint joint : joints.getOrDefault(stream, List.of())) {
             Route next = joint.place() < start || joint.place() > end ? Route.EMPTY : route(joint);
             // The clocks of two nodes may disagree, but a log that extends another one is always later.

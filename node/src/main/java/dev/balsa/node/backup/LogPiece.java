@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A part of a stream of changes; its name says all of it, so who writes it twice harms nothing. It ends at a moment.
  * Immutable.
  */
-record LogPiece(String stream, long from, long to, Instant moment) {
+record LogPiece(String stream, long from, long to, Instant recoveryPoint) {
     static final String FOLDER = "log/";
     private static final Pattern NAME = Pattern.compile(FOLDER + "([0-9a-f]+)/([0-9]+)-([0-9]+)-([0-9]+)\\.aof");
 
@@ -19,7 +19,8 @@ record LogPiece(String stream, long from, long to, Instant moment) {
     }
 
     String name() {
-        return folder(stream) + String.format(Locale.ROOT, "%018d-%018d-%d.aof", from, to, moment.toEpochMilli());
+        return folder(stream)
+                + String.format(Locale.ROOT, "%018d-%018d-%d.aof", from, to, recoveryPoint.toEpochMilli());
     }
 
     /** Null if it is none. */

@@ -48,7 +48,7 @@ public final class LogSearch {
 
     /** Segments before {@code since} are read too, because one of them may hold the last SELECT. */
     private void read(Backup backup, LogIndex index, Instant since) throws IOException {
-        recoveryPoint = backup.moment();
+        recoveryPoint = backup.recoveryPoint();
         database = 0;
         try (InputStream in = archive.store().open(backup.id() + Backup.CHANGES)) {
             read(in.readAllBytes(), backup.id(), Instant.MAX);
@@ -73,8 +73,8 @@ public final class LogSearch {
                 throw new IOException(name + " is damaged at byte " + at);
             }
             at += length;
-            long millis = Mark.millis(command);
-            if (millis != Mark.NONE) {
+            long millis = RecoveryPointMarker.millis(command);
+            if (millis != RecoveryPointMarker.NONE) {
                 recoveryPoint = Instant.ofEpochMilli(millis);
             } else if (command.is(0, "SELECT")) {
                 database = (int) command.number(1);

@@ -2,7 +2,7 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.cli.error.Failure;
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.SourceLink;
@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A node that is reached by its port for clients. It is followed as a Redis would follow it. Immutable. */
-public record NodeOrigin(SourceAddress address, Access access) implements Origin {
+public record NodeOrigin(SourceAddress address, ConnectOptions access) implements Origin {
     private static final String THE_SOURCE = "the source";
     private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -39,7 +39,7 @@ public record NodeOrigin(SourceAddress address, Access access) implements Origin
     private SourceLink greeted() throws IOException {
         SourceLink link = new SourceLink(address, access);
         try {
-            link.tell("REPLCONF", "balsa-keeps", "1");
+            link.configure("REPLCONF", "balsa-keeps", "1");
             return link;
         } catch (UserError e) {
             link.close();
@@ -55,7 +55,7 @@ public record NodeOrigin(SourceAddress address, Access access) implements Origin
     public Copy copy() throws IOException {
         SourceLink link = open();
         try {
-            link.tell("REPLCONF", "rdb-only", "1");
+            link.configure("REPLCONF", "rdb-only", "1");
             return new Followed(link, link.follow("", 0));
         } catch (IOException | RuntimeException e) {
             link.close();
@@ -111,7 +111,7 @@ public record NodeOrigin(SourceAddress address, Access access) implements Origin
         }
 
         @Override
-        public void heard(long place) throws IOException {
+        public void acknowledge(long place) throws IOException {
             link.acknowledge(place);
         }
 

@@ -55,6 +55,6 @@ public interface Origin {
         int read(byte[] into) throws IOException;
 
         /** Says how much of the stream has come: about each second, by any thread. */
-        void heard(long place) throws IOException;
+        void acknowledge(long place) throws IOException;
     }
 }

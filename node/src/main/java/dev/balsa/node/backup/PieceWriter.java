@@ -25,7 +25,7 @@ final class PieceWriter {
     /** Where the last moment among these bytes ends. */
     private int end;
     private long from;
-    private Instant moment = Instant.EPOCH;
+    private Instant recoveryPoint = Instant.EPOCH;
     private long sinceNanos = System.nanoTime();
 
     /** @param from place of the stream where it begins */
@@ -49,10 +49,10 @@ final class PieceWriter {
                 return;
             }
             decoded += length;
-            long millis = Mark.millis(command);
-            if (millis != Mark.NONE) {
+            long millis = RecoveryPointMarker.millis(command);
+            if (millis != RecoveryPointMarker.NONE) {
                 end = decoded;
-                moment = Instant.ofEpochMilli(millis);
+                recoveryPoint = Instant.ofEpochMilli(millis);
             }
         }
     }
@@ -62,14 +62,14 @@ final class PieceWriter {
     }
 
     /** The last one that has come. */
-    Instant moment() {
-        return moment;
+    Instant recoveryPoint() {
+        return recoveryPoint;
     }
 
     /** Writes what there is up to the last moment; returns the place from which on nothing was written. */
     long put(Store store) throws IOException {
         if (end > 0) {
-            LogPiece piece = new LogPiece(stream, from, from + end, moment);
+            LogPiece piece = new LogPiece(stream, from, from + end, recoveryPoint);
             store.put(piece.name(), into -> {
                 for (int at = 0; at < end; at += WRITE_BYTES) {
                     into.write(bytes, at, Math.min(WRITE_BYTES, end - at));

@@ -46,7 +46,7 @@ public final class Restoration {
      * @param until the last moment not later; {@link Instant#MAX}: the newest
      * @param before the moment before the last command up to then that begins with these words; empty: any
      */
-    public record Wish(String id, Instant until, String before) {}
+    public record RestoreTarget(String id, Instant until, String before) {}
 
     /**
      * @param moment the recovery point that was found
@@ -57,25 +57,25 @@ public final class Restoration {
     public record Result(
             Instant moment, @Nullable List<String> users, @Nullable EntryTimes times, List<String> problems) {}
 
-    public static Result fetch(Archive archive, Wish wish, Path directory) throws IOException {
+    public static Result fetch(Archive archive, RestoreTarget wish, Path directory) throws IOException {
         Restoration restoration = new Restoration(archive, directory);
         if (!wish.id().isEmpty()) {
             Backup backup = archive.backup(wish.id());
-            return restoration.at(backup, backup.moment(), List.of());
+            return restoration.at(backup, backup.recoveryPoint(), List.of());
         }
         return wish.before().isEmpty() ? restoration.until(wish.until()) : restoration.before(wish);
     }
 
     private Result until(Instant until) throws IOException {
         List<Backup> all = catalog.backups();
-        Backup base = all.stream().filter(backup -> !backup.moment().isAfter(until)).reduce((_, last) -> last)
+        Backup base = all.stream().filter(backup -> !backup.recoveryPoint().isAfter(until)).reduce((_, last) -> last)
                 .orElseThrow(() -> new UserError("nothing is kept of " + until + ": the oldest moment in " + archive
-                        + " is " + all.getFirst().moment()));
+                        + " is " + all.getFirst().recoveryPoint()));
         Instant end = catalog.log().end(base);
         if (until.isAfter(end) && !until.equals(Instant.MAX)) {
             int index = all.indexOf(base);
             throw new UserError("nothing is kept of " + until + ": say --at " + end
-                    + (index + 1 < all.size() ? " or " + all.get(index + 1).moment() : ""));
+                    + (index + 1 < all.size() ? " or " + all.get(index + 1).recoveryPoint() : ""));
         }
         LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
         if (stranded != null) {
@@ -92,9 +92,9 @@ public final class Restoration {
         return result;
     }
 
-    private Result before(Wish wish) throws IOException {
+    private Result before(RestoreTarget wish) throws IOException {
         for (Backup base : catalog.backups().reversed()) {
-            Result found = base.moment().isBefore(wish.until())
+            Result found = base.recoveryPoint().isBefore(wish.until())
                     ? cut(base, catalog.log().after(base), wish.until(), wish.before()) : null;
             if (found != null) {
                 return found;
@@ -122,7 +122,8 @@ public final class Restoration {
         }
         Instant moment = Instant.ofEpochMilli(cut.millis());
         LogPiece last = fetched.isEmpty() ? null : fetched.getLast().piece();
-        if (before.isEmpty() && last != null && last.moment().isAfter(moment) && !last.moment().isAfter(until)) {
+        if (before.isEmpty() && last != null && last.recoveryPoint().isAfter(moment)
+                && !last.recoveryPoint().isAfter(until)) {
             problems.add(last.name() + " or an earlier segment is damaged: the log ends at " + moment);
         }
         Files.write(directory.resolve(Backup.MANIFEST.substring(1)), base.manifest());
@@ -136,9 +137,9 @@ public final class Restoration {
      * {@code until}, and up to the successor of the one that ends last before it. They differ after a clock was wrong.
      */
     private static int segmentsNeeded(List<LogIndex.Part> log, Instant until) {
-        Comparator<Integer> byEnd = Comparator.comparing(i -> log.get(i).piece().moment());
+        Comparator<Integer> byEnd = Comparator.comparing(i -> log.get(i).piece().recoveryPoint());
         Map<Boolean, List<Integer>> endsLater = IntStream.range(0, log.size()).filter(i -> log.get(i).isWhole()).boxed()
-                .collect(Collectors.partitioningBy(i -> log.get(i).piece().moment().isAfter(until)));
+                .collect(Collectors.partitioningBy(i -> log.get(i).piece().recoveryPoint().isAfter(until)));
         int firstAfter = endsLater.getOrDefault(true, List.of()).stream().min(byEnd).orElse(log.size());
         int lastBefore = endsLater.getOrDefault(false, List.of()).stream().max(byEnd).orElse(-1);
         return Math.min(log.size(), Math.max(firstAfter, lastBefore + 1) + 1);
@@ -157,7 +158,7 @@ public final class Restoration {
 
     private @Nullable List<String> users(Backup base, Instant moment) throws IOException {
         for (UserVersion version : catalog.users().reversed()) {
-            if (version.since().isAfter(base.moment()) && !version.since().isAfter(moment)) {
+            if (version.since().isAfter(base.recoveryPoint()) && !version.since().isAfter(moment)) {
                 try (InputStream in = archive.store().open(version.name())) {
                     return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).lines().toList();
                 }

@@ -28,7 +28,7 @@ public final class Stores {
         try {
             Store store = place.regionMatches(true, 0, "s3:", 0, 3) ? S3Store.of(place, System.getenv())
                     : new FolderStore(Path.of(place));
-            return keyFile.isEmpty() ? store : SealedStore.of(store, Path.of(keyFile));
+            return keyFile.isEmpty() ? store : EncryptedStore.of(store, Path.of(keyFile));
         } catch (InvalidPathException e) {
             throw new UserError("'" + place + "' cannot be a folder's name: " + e.getReason());
         }

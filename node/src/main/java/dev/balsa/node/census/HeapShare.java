@@ -31,7 +31,7 @@ public final class HeapShare {
         for (int i = 0; i < keyspace.databases(); i++) {
             Database database = keyspace.database(i);
             bytes += KEY_BYTES * database.size()
-                    + DEADLINE_BYTES * (database.sizeWithDeadline() + database.sizeWithFieldDeadlines());
+                    + DEADLINE_BYTES * (database.sizeWithExpiry() + database.sizeWithFieldExpiry());
         }
         return bytes;
     }

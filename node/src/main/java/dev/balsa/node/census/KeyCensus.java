@@ -159,7 +159,7 @@ public final class KeyCensus {
         boolean goOn(long untilNanos) {
             while (database < keyspace.databases()) {
                 Database keys = keyspace.database(database);
-                cursor = keys.size() == 0 ? 0 : keys.scan(cursor, KEYS_AT_ONCE, ref -> look(keys, ref));
+                cursor = keys.size() == 0 ? 0 : keys.scan(cursor, KEYS_AT_ONCE, ref -> countKey(keys, ref));
                 database += cursor == 0 ? 1 : 0;
                 if (System.nanoTime() - untilNanos > 0) {
                     return true;
@@ -168,11 +168,11 @@ public final class KeyCensus {
             return false;
         }
 
-        private void look(Database keys, int ref) {
+        private void countKey(Database keys, int ref) {
             int length = Math.min(name.length, keys.keyLength(ref));
             MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), name, 0, length);
             long bytes = keys.memoryBytes(ref);
-            tree.add(name, length, bytes, keys.deadlineMillis(ref) == 0);
+            tree.add(name, length, bytes, keys.expireAtMillis(ref) == 0);
             KeyCounts.Large least = largest.peek();
             if (largest.size() < LARGEST_MAX || least != null && bytes > least.bytes()) {
                 byte[] whole = new byte[Math.min(LARGE_NAME_MAX_BYTES, keys.keyLength(ref))];

@@ -108,7 +108,7 @@ final class PrefixTree {
             asked.length = end;
             Row row = rows.get(asked);
             if (row == null) {
-                if (!hasRoom(above)) {
+                if (!hasCapacity(above)) {
                     return;
                 }
                 row = new Row(Arrays.copyOf(name, end), above);
@@ -144,7 +144,7 @@ final class PrefixTree {
         return false;
     }
 
-    private boolean hasRoom(Row above) {
+    private boolean hasCapacity(Row above) {
         if (above.depth == 0) {
             if (above.below >= FIRST_MAX) {
                 forgetSmallOnes();

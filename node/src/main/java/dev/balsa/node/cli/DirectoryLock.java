@@ -33,7 +33,7 @@ final class DirectoryLock implements AutoCloseable {
      * @throws UserError if it cannot be written to, or another process has it
      */
     static DirectoryLock take(Path directory) {
-        Ground.directory(directory);
+        PreflightChecks.directory(directory);
         Path file = directory.resolve(FILE);
         FileChannel channel = null;
         boolean taken = false;

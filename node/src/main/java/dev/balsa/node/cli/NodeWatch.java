@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import java.io.IOException;
@@ -28,10 +28,10 @@ final class NodeWatch implements Runnable {
     @Override
     public void run() {
         while (!Thread.currentThread().isInterrupted()) {
-            try (RespClient client = RespClient.open("127.0.0.1:" + config.clusterPort(), Access.link(config),
+            try (RespClient client = RespClient.open("127.0.0.1:" + config.clusterPort(), ConnectOptions.link(config),
                     TIMEOUT_MILLIS)) {
                 while (!Thread.currentThread().isInterrupted()) {
-                    board.heard(number, ClusterReport.status(client));
+                    board.onReport(number, ClusterReport.status(client));
                     TimeUnit.MILLISECONDS.sleep(board.calm() ? CALM_PERIOD_MILLIS : PERIOD_MILLIS);
                 }
             } catch (IOException | RuntimeException e) {

@@ -38,7 +38,7 @@ final class ProxyCommand extends Subcommand implements Callable<Integer> {
     static int run(List<String> words) throws IOException {
         StartConfig given = StartConfig.of(words, System.getenv());
         ProxyConfig config = ProxyConfig.parse(given.lines(), given.file());
-        Ground.ports(config.bind(), config.port(), "port");
+        PreflightChecks.ports(config.bind(), config.port(), "port");
         StopSignals.endWell();
         return ProxyMain.run(config);
     }

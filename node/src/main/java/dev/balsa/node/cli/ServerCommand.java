@@ -59,7 +59,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             System.err.println("balsa: 'daemonize yes' has no effect: it stays in the foreground; the log is in "
                     + given.logFile());
         }
-        Ground.directory(given.dir());
+        PreflightChecks.directory(given.dir());
         Logs.configure(given);
         AtomicReference<String> met = new AtomicReference<>("");
         int status = serve(given, met::set);
@@ -74,7 +74,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
     private static int serve(NodeConfig given, Consumer<String> joins) throws Exception {
         Joining joining = Joining.of(given);
         NodeConfig config = joining.config();
-        Ground.check(config);
+        PreflightChecks.check(config);
         try (DirectoryLock _ = DirectoryLock.take(config.dir())) {
             joining.announce();
             PidFile.write(config);

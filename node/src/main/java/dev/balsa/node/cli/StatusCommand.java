@@ -1,15 +1,15 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Balance;
 import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.Levels;
+import dev.balsa.node.cli.remote.ClusterVersions;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.NodeReport;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.StatusTable;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -49,7 +49,7 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         Screen screen = new Screen(spec.commandLine().getOut());
         ClusterReport report = cluster.again(access, List.of());
         if (seconds > 0) {
@@ -65,8 +65,8 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
             return report.json() + "\n";
         }
         List<String> notes = new ArrayList<>();
-        if (!Levels.below(report, NodeLevel.NEWEST).isEmpty()) {
-            notes.add("level: " + Levels.heldBack(report));
+        if (!ClusterVersions.below(report, ClusterVersion.NEWEST).isEmpty()) {
+            notes.add("level: " + ClusterVersions.unfinalizedReason(report));
         }
         report.answers().stream().filter(answer -> answer.report() != null)
                 .flatMap(answer -> answer.report().text("moving").lines())

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.TopTable;
 import java.util.concurrent.Callable;
@@ -39,7 +39,7 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         Screen screen = new Screen(spec.commandLine().getOut());
         screen.watch(Math.max(1, seconds), Math.max(0, times),
                 () -> TopTable.of(cluster.again(access, TopTable.QUESTIONS), screen.columns()));

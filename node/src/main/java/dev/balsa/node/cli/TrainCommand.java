@@ -9,7 +9,7 @@ import dev.balsa.node.files.Directories;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.FrontendSettings;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
         EventLoopGroup loops = RespServer.newLoops(1, configs.getFirst().ioTransport());
         List<String> seeds = configs.stream().map(config -> "127.0.0.1:" + config.clusterPort()).toList();
         ProxyConfig config = new ProxyConfig(seeds, List.of("127.0.0.1"), port, 1, configs.getFirst().ioTransport(),
-                configs.getFirst().clusterSecret(), START_SECONDS_MAX, Map.of(), null, new FrontSettings());
+                configs.getFirst().clusterSecret(), START_SECONDS_MAX, Map.of(), null, new FrontendSettings());
         try (Proxy _ = Proxy.start(config, loops, () -> {})) {
             long commands = new TrainingLoad(seconds)
                     .run(Stream.concat(Stream.of(port), all.stream().map(NodeConfig::clientPort)).toList());

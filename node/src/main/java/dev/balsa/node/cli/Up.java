@@ -5,7 +5,7 @@ import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.FrontSettings;
+import dev.balsa.proxy.front.FrontendSettings;
 import dev.balsa.proxy.tls.TlsDirectives;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class Up implements AutoCloseable {
     private final EventLoopGroup loops;
     private final BackgroundTraining training;
     private final CountDownLatch stop = new CountDownLatch(1);
-    private @Nullable Proxy front;
+    private @Nullable Proxy frontend;
     private boolean closed;
     /** Of the front; 0: none. */
     private int httpPort;
@@ -79,7 +79,7 @@ final class Up implements AutoCloseable {
             throw new UserError("the cluster does not start: " + wait.missing() + ". See " + options.directory()
                     + "/node*/log");
         }
-        front = startFront();
+        frontend = startFrontend();
         board.plain("  leaders  " + board.leaders());
         board.plain(String.format(Locale.ROOT, "ready %s:%d in %.1f s. Try: redis-cli %s-p %d set greeting hello",
                 options.bind(), options.port(), (System.nanoTime() - from) / 1e9,
@@ -88,7 +88,7 @@ final class Up implements AutoCloseable {
             board.plain("console    http://127.0.0.1:" + httpPort);
             board.plain("metrics    http://127.0.0.1:" + httpPort + "/metrics, of node i on port " + httpPort + "+i");
         }
-        board.tellChanges();
+        board.startReporting();
         training.startIfRequested();
     }
 
@@ -120,12 +120,12 @@ final class Up implements AutoCloseable {
         }
     }
 
-    private Proxy startFront() {
+    private Proxy startFrontend() {
         httpPort = isFreeForHttp(options.httpPort(0)) ? options.httpPort(0) : 0;
         List<String> seeds = configs.stream().map(config -> "127.0.0.1:" + config.clusterPort()).toList();
         // A password in the nodes' configuration is the front's, too.
         String password = configs.getFirst().requirepass();
-        FrontSettings settings = new FrontSettings().requirepass(password);
+        FrontendSettings settings = new FrontendSettings().requirepass(password);
         try {
             ProxyConfig config = new ProxyConfig(seeds, List.of(options.bind()), servesTls() ? -1 : options.port(), 1,
                     configs.getFirst().ioTransport(), configs.getFirst().clusterSecret(),
@@ -169,8 +169,8 @@ final class Up implements AutoCloseable {
         closed = true;
         training.close();
         watches.forEach(Thread::interrupt);
-        if (front != null) {
-            front.close();
+        if (frontend != null) {
+            frontend.close();
         }
         nodes.forEach(NodeProcess::stop);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MAX_MILLIS);

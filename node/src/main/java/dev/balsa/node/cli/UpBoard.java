@@ -44,7 +44,7 @@ final class UpBoard {
     }
 
     /** From now on changes are told one by one; until then they are the start. */
-    synchronized void tellChanges() {
+    synchronized void startReporting() {
         telling = true;
     }
 
@@ -54,7 +54,7 @@ final class UpBoard {
     }
 
     /** Node {@code number} has answered. */
-    synchronized void heard(int number, NodeReport report) {
+    synchronized void onReport(int number, NodeReport report) {
         if (up.add(number) && telling) {
             say("node " + number + " is up");
         }

@@ -64,8 +64,8 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         UpOptions options = new UpOptions(
-                nodes == null ? UpOptions.AS_FOUNDED : nodes,
-                groups == null ? UpOptions.AS_FOUNDED : groups,
+                nodes == null ? UpOptions.AS_BOOTSTRAPPED : nodes,
+                groups == null ? UpOptions.AS_BOOTSTRAPPED : groups,
                 port,
                 bind,
                 directory.toAbsolutePath().normalize(), tls, !noRestart);

@@ -71,10 +71,10 @@ final class UpFiles implements AutoCloseable {
             throw new UserError(config(1) + " is missing, though other nodes have data: copy " + config(2)
                     + " there, and make node-id in it the id of the first cluster-node line");
         }
-        if (options.nodes() == UpOptions.AS_FOUNDED) {
+        if (options.nodes() == UpOptions.AS_BOOTSTRAPPED) {
             options = options.withNodes(found > 0 && holdsData() ? found : NODES);
         }
-        if (options.groups() == UpOptions.AS_FOUNDED) {
+        if (options.groups() == UpOptions.AS_BOOTSTRAPPED) {
             // With one, no keys are borrowed, and a SET is cheapest.
             options = options.withGroups(found > 0 && holdsData() ? groups() : 1);
         }

@@ -8,15 +8,15 @@ import java.util.List;
 /**
  * What {@code balsa up} was asked for. Immutable.
  *
- * @param nodes {@link #AS_FOUNDED}: as many as the directory has, three in a new one
- * @param groups {@link #AS_FOUNDED}: as many as the directory has, one in a new one
+ * @param nodes {@link #AS_BOOTSTRAPPED}: as many as the directory has, three in a new one
+ * @param groups {@link #AS_BOOTSTRAPPED}: as many as the directory has, one in a new one
  * @param port of the front; the nodes' ports follow from it
  * @param directory absolute
  * @param tls whether a new cluster speaks TLS, and nothing else
  * @param restart whether a node that died is started again
  */
 record UpOptions(int nodes, int groups, int port, String bind, Path directory, boolean tls, boolean restart) {
-    static final int AS_FOUNDED = 0;
+    static final int AS_BOOTSTRAPPED = 0;
     static final int NODES_MAX = NamedMembers.CLUSTER_DISTANCE - 1;
     private static final int HTTP_DISTANCE = 200;
     private static final int RAFT_DISTANCE = 10_000;
@@ -62,10 +62,10 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
 
     /** Refuses what cannot work, and says what can. */
     void check() {
-        if (nodes != AS_FOUNDED && (nodes < 1 || nodes >= NamedMembers.CLUSTER_DISTANCE)) {
+        if (nodes != AS_BOOTSTRAPPED && (nodes < 1 || nodes >= NamedMembers.CLUSTER_DISTANCE)) {
             throw new UserError("--nodes must be from 1 to " + (NamedMembers.CLUSTER_DISTANCE - 1) + ", not " + nodes);
         }
-        if (groups != AS_FOUNDED && (groups < 1 || groups > 64)) {
+        if (groups != AS_BOOTSTRAPPED && (groups < 1 || groups > 64)) {
             throw new UserError("--groups must be from 1 to 64, not " + groups);
         }
         int portMax = 65_535 - RAFT_DISTANCE - nodes;

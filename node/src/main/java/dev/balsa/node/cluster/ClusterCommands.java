@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * replica, see {@link Roles}. Immutable; figures are those of the moment.
  */
 public final class ClusterCommands {
-    private final ClusterView view;
+    private final TopologyView view;
 
-    public ClusterCommands(ClusterView view) {
+    public ClusterCommands(TopologyView view) {
         this.view = view;
     }
 
     /** What it is about. */
-    public ClusterView view() {
+    public TopologyView view() {
         return view;
     }
 
@@ -127,7 +127,7 @@ public final class ClusterCommands {
 
     /** CLUSTER INFO. */
     public void info(RespWriter reply) {
-        ClusterFigures figures = ClusterFigures.of(view);
+        ClusterStats figures = ClusterStats.of(view);
         long term = 0;
         long mine = 0;
         for (ClusterMap.Group group : view.map().groups()) {

@@ -101,7 +101,7 @@ public final class LeaderTable {
         for (ClusterMap.Group group : newer.groups()) {
             // A leader that was heard of before it was in the map.
             Entry entry = entry(group.id());
-            heard(group.id(), entry.term(), entry.address());
+            onLeader(group.id(), entry.term(), entry.address());
         }
     }
 
@@ -110,7 +110,7 @@ public final class LeaderTable {
      *
      * @param raftAddress {@code host:port}; null: nobody in this term yet
      */
-    public void heard(int group, long term, @Nullable String raftAddress) {
+    public void onLeader(int group, long term, @Nullable String raftAddress) {
         ClusterMap.Node node;
         synchronized (this) {
             Entry before = entry(group);

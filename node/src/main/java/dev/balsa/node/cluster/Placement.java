@@ -1,6 +1,6 @@
 package dev.balsa.node.cluster;
 
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,22 +35,22 @@ public final class Placement {
      *
      * @param zones of the nodes that may have replicas, by their ids: what fails together is in one
      */
-    public static List<ClusterMap.Group> of(ClusterMap map, Wishes.Spread wished, Map<String, String> zones) {
+    public static List<ClusterMap.Group> of(ClusterMap map, PlacementPolicy.Spread desired, Map<String, String> zones) {
         List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
-        if (wished.isAll()) {
+        if (desired.isAll()) {
             return map.groups().stream().map(group -> with(group, all)).toList();
         }
-        return new Placement(zones, zones.containsKey(wished.whole()) ? wished.whole() : "")
-                .place(map.groups(), all, Math.min(wished.replicas(), zones.size()));
+        return new Placement(zones, zones.containsKey(desired.whole()) ? desired.whole() : "")
+                .place(map.groups(), all, Math.min(desired.replicas(), zones.size()));
     }
 
     /** Who is to found each of so many more groups. */
-    public static List<List<String>> founders(ClusterMap map, int count, Wishes.Spread wished,
+    public static List<List<String>> initialMembers(ClusterMap map, int count, PlacementPolicy.Spread desired,
             Map<String, String> zones) {
         List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
         int first = rows.stream().mapToInt(ClusterMap.Group::id).max().orElse(0) + 1;
         IntStream.range(first, first + count).forEach(id -> rows.add(new ClusterMap.Group(id, List.of(), List.of())));
-        return of(new ClusterMap(map.epoch(), map.nodes(), rows), wished, zones).stream()
+        return of(new ClusterMap(map.epoch(), map.nodes(), rows), desired, zones).stream()
                 .skip(map.groups().size()).map(ClusterMap.Group::members).toList();
     }
 
@@ -202,9 +202,9 @@ public final class Placement {
     // -- nodes that come and go -------------------------------------------------------------------------------------
 
     /** The map with one node more: a member of all groups, or of those that the balance will give it. */
-    public static ClusterMap joined(ClusterMap map, ClusterMap.Node node, Wishes.Spread wished) {
+    public static ClusterMap joined(ClusterMap map, ClusterMap.Node node, PlacementPolicy.Spread desired) {
         ClusterMap all = map.with(node);
-        if (wished.isAll() || map.node(node.id()) != null) {
+        if (desired.isAll() || map.node(node.id()) != null) {
             return all;
         }
         return new ClusterMap(map.epoch(), all.nodes(), all.groups().stream()
@@ -212,9 +212,10 @@ public final class Placement {
     }
 
     /** The map without a node; others have replicas of its groups. */
-    public static ClusterMap left(ClusterMap map, String node, Wishes.Spread wished, Map<String, String> told) {
+    public static ClusterMap left(ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String,
+            String> told) {
         ClusterMap left = map.without(node);
-        return new ClusterMap(map.epoch(), left.nodes(), of(left, wished, zones(left, told, _ -> true)));
+        return new ClusterMap(map.epoch(), left.nodes(), of(left, desired, zones(left, told, _ -> true)));
     }
 
     /** The map where a node has the place of another. */

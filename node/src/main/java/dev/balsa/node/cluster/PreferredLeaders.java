@@ -1,6 +1,6 @@
 package dev.balsa.node.cluster;
 
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,29 +23,29 @@ public final class PreferredLeaders {
     private PreferredLeaders() {}
 
     /** @return a node's id; empty for a group without members that may lead */
-    public static String of(ClusterMap map, ClusterMap.Group group, Wishes wishes) {
+    public static String of(ClusterMap map, ClusterMap.Group group, PlacementPolicy policy) {
         Map<String, Integer> led = new HashMap<>();
         String leader = "";
         for (ClusterMap.Group each : map.groups()) {
-            leader = of(map, each, wishes, led);
+            leader = of(map, each, policy, led);
             led.merge(host(map, leader), 1, Integer::sum);
             if (each.equals(group)) {
                 break;
             }
         }
-        String chosen = wishes.chosen().getOrDefault(group.id(), "");
-        boolean counts = group.members().contains(chosen) && !wishes.drained().contains(chosen)
-                && !leader.equals(wishes.leaders().get(group.id()));
+        String chosen = policy.chosen().getOrDefault(group.id(), "");
+        boolean counts = group.members().contains(chosen) && !policy.drained().contains(chosen)
+                && !leader.equals(policy.leaders().get(group.id()));
         return counts ? chosen : leader;
     }
 
     /** @param led how many of the groups before each machine leads */
-    private static String of(ClusterMap map, ClusterMap.Group group, Wishes wishes, Map<String, Integer> led) {
+    private static String of(ClusterMap map, ClusterMap.Group group, PlacementPolicy policy, Map<String, Integer> led) {
         List<String> members =
-                group.members().stream().filter(member -> !wishes.drained().contains(member)).sorted().toList();
-        String wished = wishes.leaders().getOrDefault(group.id(), "");
-        if (members.contains(wished)) {
-            return wished;
+                group.members().stream().filter(member -> !policy.drained().contains(member)).sorted().toList();
+        String desired = policy.leaders().getOrDefault(group.id(), "");
+        if (members.contains(desired)) {
+            return desired;
         }
         Map<String, String> byHost = new LinkedHashMap<>();
         members.forEach(member -> byHost.putIfAbsent(host(map, member), member));

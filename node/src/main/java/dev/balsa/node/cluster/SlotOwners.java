@@ -21,14 +21,14 @@ public final class SlotOwners {
 
     private final int[] turns = new int[Slots.COUNT];
     private final int[] groups = new int[Slots.COUNT];
-    private volatile SlotMap told;
+    private volatile SlotMap published;
     private volatile SlotMap actual;
     private volatile long stamp;
     private BitSet there;
 
     SlotOwners(ClusterMap map) {
-        told = new SlotMap(map);
-        actual = told;
+        published = new SlotMap(map);
+        actual = published;
         there = ids(map);
     }
 
@@ -40,14 +40,14 @@ public final class SlotOwners {
 
     /** Another map counts. */
     synchronized void take(ClusterMap newer) {
-        told = new SlotMap(newer);
+        published = new SlotMap(newer);
         there = ids(newer);
         refresh();
     }
 
     /** As clients are told. */
-    public SlotMap told() {
-        return told;
+    public SlotMap published() {
+        return published;
     }
 
     /** As it is, as far as is known here. */
@@ -131,7 +131,7 @@ public final class SlotOwners {
     }
 
     private void refresh() {
-        SlotMap map = told;
+        SlotMap map = published;
         // Of a group that has ended the map has the newer story, and one that is not in it yet cannot be asked.
         actual = new SlotMap(slot -> turns[slot] != 0 && there.get(groups[slot]) ? groups[slot] : map.groupOf(slot));
         long sum = 0;

@@ -19,7 +19,7 @@ public final class SlotSpread {
         private final int group;
         private final BitSet held;
         private int count;
-        private int wished;
+        private int desired;
 
         Share(int group, BitSet held) {
             this.group = group;
@@ -42,14 +42,14 @@ public final class SlotSpread {
                 .sorted(Comparator.comparingInt(share -> -share.count)).toList();
         int left = Slots.COUNT;
         for (int i = 0; i < largest.size(); i++) {
-            largest.get(i).wished = Math.ceilDiv(left, largest.size() - i);
-            left -= largest.get(i).wished;
+            largest.get(i).desired = Math.ceilDiv(left, largest.size() - i);
+            left -= largest.get(i).desired;
         }
         List<Move> moves = new ArrayList<>();
         for (Share source : shares) {
-            BitSet surplus = behind(source.held, source.wished);
+            BitSet surplus = behind(source.held, source.desired);
             for (Share target : shares) {
-                int lacking = target.wished - target.count;
+                int lacking = target.desired - target.count;
                 if (lacking > 0 && !surplus.isEmpty()) {
                     BitSet later = behind(surplus, lacking);
                     surplus.andNot(later);

@@ -15,7 +15,7 @@ import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.ClusterCommands;
 import dev.balsa.node.command.server.ConnectionCommands;
-import dev.balsa.node.command.server.FollowingCommands;
+import dev.balsa.node.command.server.PsyncCommands;
 import dev.balsa.node.command.server.PubSubCommands;
 import dev.balsa.node.command.server.RefusedCommands;
 import dev.balsa.node.command.server.ServerCommands;
@@ -81,7 +81,7 @@ public final class Commands {
             UserCommands.TABLE,
             ServerCommands.TABLE,
             ClusterCommands.TABLE,
-            FollowingCommands.TABLE,
+            PsyncCommands.TABLE,
             RefusedCommands.TABLE));
 
     private Commands() {}

@@ -82,7 +82,7 @@ public final class DumpFile {
     }
 
     /** Called about every second, by one thread. */
-    public void look(long nowMillis) {
+    public void tick(long nowMillis) {
         SavedState.View last = saved.view();
         long changes = appliedWrites() - last.writesAtLast();
         // Each attempt begins with snapshots of all groups.
@@ -149,7 +149,7 @@ public final class DumpFile {
 
     /** Commands applied so far, of all groups. */
     public long appliedWrites() {
-        return groups.stream().mapToLong(group -> group.figures().appliedWrites()).sum();
+        return groups.stream().mapToLong(group -> group.stats().appliedWrites()).sum();
     }
 
     private void write() {
@@ -198,7 +198,7 @@ public final class DumpFile {
                 snapshots.put(group.spec().id(), FileChannel.open(snapshot, StandardOpenOption.READ));
                 bytes += Files.size(snapshot);
             }
-            checkRoom(draft, bytes);
+            checkFreeSpace(draft, bytes);
             Pace pace = new Pace(into, limits.bytesPerSecondMax());
             if (snapshots.size() == 1) {
                 copy(snapshots.firstEntry().getValue(), into, pace);
@@ -217,7 +217,7 @@ public final class DumpFile {
     }
 
     /** The log and its next snapshot, each about as large, must still fit beside it, or writes would be refused. */
-    private void checkRoom(Path draft, long bytes) throws IOException {
+    private void checkFreeSpace(Path draft, long bytes) throws IOException {
         long left = Files.getFileStore(draft).getUsableSpace() - bytes;
         long replaced = Files.isRegularFile(file) ? Files.size(file) : 0;
         if (left < limits.reserveBytes() || left + replaced < limits.reserveBytes() + 2 * bytes) {

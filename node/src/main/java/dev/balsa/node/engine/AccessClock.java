@@ -102,8 +102,8 @@ final class AccessClock {
         generator ^= generator << 13;
         generator ^= generator >>> 7;
         generator ^= generator << 17;
-        double chance = 1.0 / ((double) Math.max(0, counter - COUNTER_START) * logFactor + 1);
-        return (generator >>> 11) * 0x1.0p-53 < chance ? counter + 1 : counter;
+        double random = 1.0 / ((double) Math.max(0, counter - COUNTER_START) * logFactor + 1);
+        return (generator >>> 11) * 0x1.0p-53 < random ? counter + 1 : counter;
     }
 
     private static int seconds(long millis) {

@@ -26,8 +26,8 @@ final class BlobView implements EntryView {
     }
 
     @Override
-    public long deadlineMillis() {
-        return blobs.ownDeadline(at);
+    public long expireAtMillis() {
+        return blobs.ownExpiry(at);
     }
 
     @Override
@@ -76,8 +76,8 @@ final class BlobView implements EntryView {
     }
 
     @Override
-    public boolean hasFieldDeadlines() {
-        return blobs.hasFieldDeadlines(at);
+    public boolean hasFieldExpiry() {
+        return blobs.hasFieldExpiry(at);
     }
 
     @Override

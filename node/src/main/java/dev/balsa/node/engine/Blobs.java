@@ -35,7 +35,7 @@ final class Blobs implements SlotTable.Names {
     static final int RAW = 2;
     static final int LISTPACK = 1;
     static final int INTSET = 2;
-    /** Of a hash: its fields have deadlines; see {@link FieldDeadlines}. */
+    /** Of a hash: its fields have deadlines; see {@link FieldExpiry}. */
     static final int TIMED = 2;
     static final int LARGE = 3;
 
@@ -141,36 +141,36 @@ final class Blobs implements SlotTable.Names {
         return form(flags) == INTSET && type(flags) == ValueType.SET.ordinal();
     }
 
-    static boolean hasDeadline(int flags) {
+    static boolean hasExpiry(int flags) {
         return (flags & DEADLINE) != 0;
     }
 
     /**
-     * When there is something to do about the key: it dies, or a field of its hash does ({@link FieldDeadlines}).
+     * When there is something to do about the key: it dies, or a field of its hash does ({@link FieldExpiry}).
      * Milliseconds since 1970, 0 = none.
      */
-    long deadline(long at) {
-        return hasDeadline(flags(at)) ? memory.get(LONG, at + AT_DEADLINE) : 0;
+    long expireAt(long at) {
+        return hasExpiry(flags(at)) ? memory.get(LONG, at + AT_DEADLINE) : 0;
     }
 
     /** Whether fields of the hash have deadlines, or had. */
-    boolean hasFieldDeadlines(long at) {
+    boolean hasFieldExpiry(long at) {
         int flags = flags(at);
         return type(flags) == ValueType.HASH.ordinal()
                 && (form(flags) == TIMED || (form(flags) == LARGE && valueLength(at) > LARGE_BYTES));
     }
 
     /** When the key itself dies, 0 = never. */
-    long ownDeadline(long at) {
-        return hasFieldDeadlines(at) ? memory.get(LONG, ownDeadlineOffset(at)) : deadline(at);
+    long ownExpiry(long at) {
+        return hasFieldExpiry(at) ? memory.get(LONG, ownExpiryOffset(at)) : expireAt(at);
     }
 
-    /** Sets what {@link #ownDeadline} says of a hash whose fields have deadlines. */
-    void writeOwnDeadline(long at, long deadlineMillis) {
-        memory.set(LONG, ownDeadlineOffset(at), deadlineMillis);
+    /** Sets what {@link #ownExpiry} says of a hash whose fields have deadlines. */
+    void writeOwnExpiry(long at, long deadlineMillis) {
+        memory.set(LONG, ownExpiryOffset(at), deadlineMillis);
     }
 
-    private long ownDeadlineOffset(long at) {
+    private long ownExpiryOffset(long at) {
         return valueOffset(at) + (isLarge(flags(at)) ? LARGE_BYTES : 0);
     }
 
@@ -309,7 +309,7 @@ final class Blobs implements SlotTable.Names {
         return (flags & WIDE_VALUE) != 0;
     }
 
-    void writeDeadline(long at, long deadlineMillis) {
+    void writeExpiry(long at, long deadlineMillis) {
         memory.set(LONG, at + AT_DEADLINE, deadlineMillis);
     }
 

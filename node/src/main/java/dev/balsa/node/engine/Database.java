@@ -38,7 +38,7 @@ public final class Database extends KeyPlaces {
      */
     public int find(byte[] key, int offset, int length) {
         int ref = locate(key, offset, length);
-        return ref == 0 || keyspace.isDeadKey(Slabs.offset(ref)) ? missed(key, offset, length) : ref;
+        return ref == 0 || keyspace.isExpiredKey(Slabs.offset(ref)) ? missed(key, offset, length) : ref;
     }
 
     /** Number of keys, as DBSIZE. */
@@ -54,12 +54,12 @@ public final class Database extends KeyPlaces {
     }
 
     /** Number of keys with a deadline of their own. */
-    public long sizeWithDeadline() {
+    public long sizeWithExpiry() {
         return expiry == null ? 0 : expiry.size() - expiry.ofFieldsOnly();
     }
 
     /** Number of hashes of which a field has a deadline. */
-    public long sizeWithFieldDeadlines() {
+    public long sizeWithFieldExpiry() {
         return expiry == null ? 0 : expiry.ofFields();
     }
 
@@ -189,14 +189,14 @@ public final class Database extends KeyPlaces {
     }
 
     /** Sets or (0) removes the deadline of a live key; false if there is no such key. */
-    public boolean setDeadline(byte[] key, int offset, int length, long deadlineMillis) {
+    public boolean setExpiry(byte[] key, int offset, int length, long deadlineMillis) {
         int ref = table == null ? 0 : locateForWrite(key, offset, length);
         if (ref == 0) {
             return false;
         }
-        if (hasFieldDeadlines(ref)) {
+        if (hasFieldExpiry(ref)) {
             int timed = resizeLocated(ref, blobs.valueLength(at(ref)));
-            blobs.writeOwnDeadline(at(timed), deadlineMillis);
+            blobs.writeOwnExpiry(at(timed), deadlineMillis);
             redateFields(timed);
         } else {
             redate(ref, deadlineMillis);
@@ -204,10 +204,10 @@ public final class Database extends KeyPlaces {
         return true;
     }
 
-    // -- deadlines of fields (FieldDeadlines) -------------------------------------------------------------------
+    // -- deadlines of fields (FieldExpiry) -------------------------------------------------------------------
 
     /** The live hash of a key, without the fields that are dead; returns the reference. */
-    int settleFields(byte[] key, int offset, int length) {
+    int purgeExpiredFields(byte[] key, int offset, int length) {
         return locateForWrite(key, offset, length);
     }
 
@@ -221,16 +221,16 @@ public final class Database extends KeyPlaces {
         int kind = Blobs.kind(ValueType.HASH, Blobs.TIMED);
         int old = locateForWrite(key, offset, length);
         int ref = put(old, kind, Blobs.OWN_DEADLINE_BYTES + bytes, ownDeadlineMillis);
-        blobs.writeOwnDeadline(at(ref), ownDeadlineMillis);
+        blobs.writeOwnExpiry(at(ref), ownDeadlineMillis);
         return ref;
     }
 
     /** Makes room for the own deadline of a large hash whose fields get deadlines; returns the reference. */
     int timeLarge(byte[] key, int offset, int length) {
         int ref = locateForWrite(key, offset, length);
-        long own = blobs.deadline(at(ref));
+        long own = blobs.expireAt(at(ref));
         int timed = resizeLocated(ref, Blobs.LARGE_BYTES + Blobs.OWN_DEADLINE_BYTES);
-        blobs.writeOwnDeadline(at(timed), own);
+        blobs.writeOwnExpiry(at(timed), own);
         return timed;
     }
 
@@ -258,12 +258,12 @@ public final class Database extends KeyPlaces {
         int flags = blobs.flags(from);
         int valueLength = Blobs.isInteger(flags) ? 0 : blobs.valueLength(from);
         LargeValue twin = copies && Blobs.isLarge(flags) ? large(ref).copy() : null;
-        int written = target.put(replaced, Blobs.kind(flags), valueLength, blobs.deadline(from));
+        int written = target.put(replaced, Blobs.kind(flags), valueLength, blobs.expireAt(from));
         copyValue(from, Slabs.offset(written));
         if (twin != null) {
             blobs.writeLargeId(Slabs.offset(written), keyspace.large().add(twin));
         }
-        if (blobs.hasFieldDeadlines(at(written))) {
+        if (blobs.hasFieldExpiry(at(written))) {
             target.redateFields(written);
         }
     }
@@ -286,7 +286,7 @@ public final class Database extends KeyPlaces {
     }
 
     /** A key with a deadline, dead or not, picked by {@code seed}, or MISSING when none was met. */
-    public int randomWithDeadline(long seed) {
+    public int randomWithExpiry(long seed) {
         return expiry == null ? Keyspace.MISSING : expiry.random(seed);
     }
 
@@ -329,7 +329,7 @@ public final class Database extends KeyPlaces {
     /** A new blob with the old value (0 = none) at its start and room to grow; linked. */
     private int grown(int old, int oldLength, int newLength) {
         long oldAt = Slabs.offset(old);
-        long deadline = old == 0 ? 0 : blobs.deadline(oldAt);
+        long deadline = old == 0 ? 0 : blobs.expireAt(oldAt);
         int more = newLength <= DOUBLING_MAX_BYTES ? newLength : newLength / 4;
         int spare = oldLength == 0 || newLength == oldLength ? 0 : more;
         int room = (int) Math.min(Integer.MAX_VALUE, (long) newLength + spare);

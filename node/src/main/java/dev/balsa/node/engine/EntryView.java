@@ -8,7 +8,7 @@ public interface EntryView {
     ValueType type();
 
     /** Deadline in milliseconds since 1970, 0 = none. */
-    long deadlineMillis();
+    long expireAtMillis();
 
     MemorySegment segment();
 
@@ -35,7 +35,7 @@ public interface EntryView {
      * then {@link dev.balsa.node.engine.value.PackedFields} of field, value and deadline (0 = none) in turn. Fields
      * that are dead by now may be among them.
      */
-    boolean hasFieldDeadlines();
+    boolean hasFieldExpiry();
 
     /** Whether a packed set is an intset; packed hashes are PackedFields, all other packed values listpacks. */
     boolean isIntset();

@@ -54,7 +54,7 @@ public enum EvictionPolicy {
     }
 
     /** Whether only keys with a deadline of their own may go. */
-    public boolean onlyWithDeadline() {
+    public boolean onlyWithExpiry() {
         return choice == Choice.WITH_DEADLINE;
     }
 
@@ -73,7 +73,7 @@ public enum EvictionPolicy {
         return switch (this) {
             case ALLKEYS_LRU, VOLATILE_LRU -> database.idleSeconds(ref);
             case ALLKEYS_LFU, VOLATILE_LFU -> -database.frequency(ref);
-            case VOLATILE_TTL -> -database.deadlineMillis(ref);
+            case VOLATILE_TTL -> -database.expireAtMillis(ref);
             case NOEVICTION, ALLKEYS_RANDOM, VOLATILE_RANDOM -> 0;
         };
     }

@@ -237,7 +237,7 @@ final class ExpiryIndex {
         int left = limit;
         for (int entry = next[bucket]; entry != bucket && left > 0; entry = next[bucket], left--) {
             unlink(entry);
-            link(bucket(blobs.deadline(Slabs.offset(refs[entry]))), entry);
+            link(bucket(blobs.expireAt(Slabs.offset(refs[entry]))), entry);
         }
         if (next[bucket] == bucket) {
             sinking = 0;

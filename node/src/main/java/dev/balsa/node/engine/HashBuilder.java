@@ -72,7 +72,7 @@ public final class HashBuilder {
     }
 
     /** Keeps room for deadlines, whether a field has one or not. */
-    public void keepDeadlines() {
+    public void keepExpiry() {
         timed = true;
     }
 
@@ -101,7 +101,7 @@ public final class HashBuilder {
             int ref = db.putLarge(key, offset, length, ValueType.HASH, large, deadlineMillis);
             if (timed) {
                 db.hashes().open(key, offset, length, ref);
-                db.hashes().keepDeadlines();
+                db.hashes().keepExpiry();
                 db.redateFields(key, offset, length);
             }
         } else if (timed) {

@@ -1,9 +1,9 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.value.Chance;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.PackedFields;
+import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.node.engine.value.StringView;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Hashes, however they are kept: {@link PackedFields} (and deadlines, see {@link FieldDeadlines}), or a {@link
+ * Hashes, however they are kept: {@link PackedFields} (and deadlines, see {@link FieldExpiry}), or a {@link
  * LargeHash}. Reading is given a reference and passes over dead fields; changing is about the hash that {@link #open}
  * names. What {@link #field} and {@link #value} look at is valid until the next change. Owned by the engine thread.
  */
@@ -21,7 +21,7 @@ public final class Hashes {
     private final PackedFields packs;
     private final StringView field;
     private final StringView value;
-    private long deadline;
+    private long expireAt;
 
     // The hash that is being changed.
     private byte[] key = new byte[0];
@@ -48,31 +48,31 @@ public final class Hashes {
     public long size(int ref) {
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
-            if (large.nextDeadline() > now()) {
+            if (large.nextExpiry() > now()) {
                 return large.size();
             }
             long[] live = new long[1];
             large.table().forEach(found -> live[0] += isLive(large, found) ? 1 : 0);
             return live[0];
         }
-        return (long) packs.count(pack(ref), end(ref)) / step(ref) - deadFields(ref);
+        return (long) packs.count(pack(ref), end(ref)) / step(ref) - expiredFields(ref);
     }
 
     /** Dead fields of a packed hash: its first ones. */
-    private int deadFields(int ref) {
+    private int expiredFields(int ref) {
         int dead = 0;
-        if (db.hasFieldDeadlines(ref)) {
+        if (db.hasFieldExpiry(ref)) {
             long end = end(ref);
-            for (long p = pack(ref); p < end && isDead(p); p = packs.next(p, 3)) {
+            for (long p = pack(ref); p < end && isExpired(p); p = packs.next(p, 3)) {
                 dead++;
             }
         }
         return dead;
     }
 
-    /** Looks a field up; if it is there, {@link #value} is its value and {@link #deadline} its deadline. */
+    /** Looks a field up; if it is there, {@link #value} is its value and {@link #expireAt} its deadline. */
     public boolean find(int ref, byte[] name, int offset, int length) {
-        deadline = 0;
+        expireAt = 0;
         if (db.isLarge(ref)) {
             LargeHash large = large(ref);
             int found = large.table().find(name, offset, length);
@@ -80,16 +80,16 @@ public final class Hashes {
                 return false;
             }
             large.value(found, value);
-            deadline = large.deadline(found);
+            expireAt = large.expireAt(found);
             return true;
         }
         int step = step(ref);
         long p = packs.find(pack(ref), end(ref), name, offset, length, step);
-        if (p == PackedFields.NONE || (step == 3 && isDead(p))) {
+        if (p == PackedFields.NONE || (step == 3 && isExpired(p))) {
             return false;
         }
         value.entry(packs.next(p));
-        deadline = step == 3 ? db.keyspace.fields().deadline(p) : 0;
+        expireAt = step == 3 ? db.keyspace.fields().expireAt(p) : 0;
         return true;
     }
 
@@ -104,8 +104,8 @@ public final class Hashes {
     }
 
     /** The deadline of the field that was found last, in milliseconds since 1970; 0 = none. */
-    public long deadline() {
-        return deadline;
+    public long expireAt() {
+        return expireAt;
     }
 
     /** Hands out all fields, in an order that depends on the log only. */
@@ -118,18 +118,18 @@ public final class Hashes {
         int step = step(ref);
         long end = end(ref);
         for (long p = pack(ref); p < end; p = packs.next(p, step)) {
-            if (step == 2 || !isDead(p)) {
+            if (step == 2 || !isExpired(p)) {
                 visitor.visit(field.entry(p), value.entry(packs.next(p)));
             }
         }
     }
 
     /** Returns the names of the fields that have a TTL. O(fields). */
-    public List<byte[]> namesWithDeadline(int ref) {
+    public List<byte[]> namesWithExpiry(int ref) {
         List<byte[]> names = new ArrayList<>();
-        if (db.hasFieldDeadlines(ref)) {
+        if (db.hasFieldExpiry(ref)) {
             forEach(ref, (name, _) -> names.add(name.copy()));
-            names.removeIf(name -> !find(ref, name, 0, name.length) || deadline == 0);
+            names.removeIf(name -> !find(ref, name, 0, name.length) || expireAt == 0);
         }
         return names;
     }
@@ -137,12 +137,12 @@ public final class Hashes {
     /** Removes those of the named fields that expire by {@code millis}. For replay, during which nothing expires. */
     public void removeExpired(byte[] hash, List<byte[]> names, long millis) {
         int found = db.find(hash, 0, hash.length);
-        if (found == Keyspace.MISSING || !db.hasFieldDeadlines(found)) {
+        if (found == Keyspace.MISSING || !db.hasFieldExpiry(found)) {
             return;
         }
         open(hash, 0, hash.length, found);
         for (byte[] name : names) {
-            if (exists() && find(ref, name, 0, name.length) && deadline != 0 && deadline <= millis) {
+            if (exists() && find(ref, name, 0, name.length) && expireAt != 0 && expireAt <= millis) {
                 remove(name, 0, name.length);
             }
         }
@@ -167,10 +167,10 @@ public final class Hashes {
             large.value(found, value);
             return found;
         }
-        int dead = deadFields(ref);
+        int dead = expiredFields(ref);
         int step = step(ref);
         int all = packs.count(pack(ref), end(ref)) / step;
-        int index = dead + (int) Math.unsignedMultiplyHigh(Chance.mixed(seed), all - dead);
+        int index = dead + (int) Math.unsignedMultiplyHigh(SplitMix64.mixed(seed), all - dead);
         long p = packs.next(pack(ref), step * index);
         field.entry(p);
         value.entry(packs.next(p));
@@ -195,12 +195,12 @@ public final class Hashes {
     }
 
     private boolean isLive(LargeHash large, int found) {
-        return large.timed() == 0 || !db.keyspace.isDead(large.deadline(found));
+        return large.timed() == 0 || !db.keyspace.isExpired(large.expireAt(found));
     }
 
     /** Whether a field of a packed hash with deadlines is dead. */
-    private boolean isDead(long p) {
-        return db.keyspace.isDead(db.keyspace.fields().deadline(p));
+    private boolean isExpired(long p) {
+        return db.keyspace.isExpired(db.keyspace.fields().expireAt(p));
     }
 
     private long now() {
@@ -209,7 +209,7 @@ public final class Hashes {
 
     /** Where the fields of a packed hash begin. */
     private long pack(int ref) {
-        return db.valueOffset(ref) + (db.hasFieldDeadlines(ref) ? Blobs.OWN_DEADLINE_BYTES : 0);
+        return db.valueOffset(ref) + (db.hasFieldExpiry(ref) ? Blobs.OWN_DEADLINE_BYTES : 0);
     }
 
     /** Where the fields of a packed hash end. */
@@ -219,7 +219,7 @@ public final class Hashes {
 
     /** Entries of a field. */
     private int step(int ref) {
-        return db.hasFieldDeadlines(ref) ? 3 : 2;
+        return db.hasFieldExpiry(ref) ? 3 : 2;
     }
 
     // -- changing -----------------------------------------------------------------------------------------------
@@ -229,8 +229,8 @@ public final class Hashes {
         this.key = key;
         keyOffset = offset;
         keyLength = length;
-        boolean timed = ref != Keyspace.MISSING && db.hasFieldDeadlines(ref);
-        this.ref = timed ? db.settleFields(key, offset, length) : ref;
+        boolean timed = ref != Keyspace.MISSING && db.hasFieldExpiry(ref);
+        this.ref = timed ? db.purgeExpiredFields(key, offset, length) : ref;
     }
 
     /** Whether the hash that was opened exists by now. */
@@ -260,11 +260,11 @@ public final class Hashes {
     /** Sets a field to {@code to[0, length)}, keeping its deadline. */
     public void update(byte[] name, int offset, int length, byte[] to, int toLength) {
         boolean there = exists() && find(ref, name, offset, length);
-        write(name, offset, length, to, 0, toLength, there ? deadline : 0);
+        write(name, offset, length, to, 0, toLength, there ? expireAt : 0);
     }
 
     /** Sets or (0) removes the deadline of a field that is there. */
-    public void setDeadline(byte[] name, int offset, int length, long deadlineMillis) {
+    public void setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
         find(ref, name, offset, length);
         byte[] kept = value.copy();
         write(name, offset, length, kept, 0, kept.length, deadlineMillis);
@@ -279,9 +279,9 @@ public final class Hashes {
             ref = db.putPacked(key, keyOffset, keyLength, ValueType.HASH, false, 0, 0);
         }
         if (deadlineMillis != 0) {
-            keepDeadlines();
+            keepExpiry();
         }
-        boolean timed = db.hasFieldDeadlines(ref);
+        boolean timed = db.hasFieldExpiry(ref);
         if (!isLarge()) {
             if (timed) {
                 writeTimed(name, offset, length, to, toOffset, toLength, deadlineMillis);
@@ -305,12 +305,12 @@ public final class Hashes {
         long p = packs.find(from, end(ref), name, offset, length, 2);
         if (p != PackedFields.NONE) {
             long old = packs.next(p);
-            var _ = packs.put(room(old - from, packs.next(old) - old, more), to, toOffset, toLength);
+            var _ = packs.put(resize(old - from, packs.next(old) - old, more), to, toOffset, toLength);
         } else if (isFull(2)) {
             toLarge();
         } else {
             int bytes = PackedFields.entryBytes(name, offset, length) + more;
-            long at = packs.put(room(end(ref) - from, 0, bytes), name, offset, length);
+            long at = packs.put(resize(end(ref) - from, 0, bytes), name, offset, length);
             var _ = packs.put(at, to, toOffset, toLength);
         }
     }
@@ -324,16 +324,16 @@ public final class Hashes {
             return;
         }
         long place = p - pack(ref);
-        boolean moves = p == PackedFields.NONE || db.keyspace.fields().deadline(p) != deadlineMillis;
+        boolean moves = p == PackedFields.NONE || db.keyspace.fields().expireAt(p) != deadlineMillis;
         if (p != PackedFields.NONE) {
-            room(place, packs.next(p, 3) - p, 0);
+            resize(place, packs.next(p, 3) - p, 0);
         }
         if (moves) {
             place = placeOf(deadlineMillis) - pack(ref);
         }
         int bytes = PackedFields.entryBytes(name, offset, length)
                 + PackedFields.entryBytes(to, toOffset, toLength) + PackedFields.numberBytes(deadlineMillis);
-        long at = packs.put(room(place, 0, bytes), name, offset, length);
+        long at = packs.put(resize(place, 0, bytes), name, offset, length);
         var _ = packs.put(packs.put(at, to, toOffset, toLength), deadlineMillis);
     }
 
@@ -347,7 +347,7 @@ public final class Hashes {
     }
 
     /** Has {@code bytes} bytes free in the place of {@code old}, {@code place} behind the beginning; returns where. */
-    private long room(long place, long old, long bytes) {
+    private long resize(long place, long old, long bytes) {
         long total = end(ref) - pack(ref);
         long changed = total - old + bytes;
         long at = resize(Math.max(total, changed));
@@ -359,7 +359,7 @@ public final class Hashes {
     private long placeOf(long deadlineMillis) {
         long end = end(ref);
         for (long p = deadlineMillis == 0 ? end : pack(ref); p < end; p = packs.next(p, 3)) {
-            long there = db.keyspace.fields().deadline(p);
+            long there = db.keyspace.fields().expireAt(p);
             if (there == 0 || there > deadlineMillis) {
                 return p;
             }
@@ -372,7 +372,7 @@ public final class Hashes {
         if (ref == Keyspace.MISSING || !find(ref, name, offset, length)) {
             return false;
         }
-        boolean timed = db.hasFieldDeadlines(ref);
+        boolean timed = db.hasFieldExpiry(ref);
         if (size(ref) == 1) {
             db.remove(key, keyOffset, keyLength);
             ref = Keyspace.MISSING;
@@ -383,7 +383,7 @@ public final class Hashes {
         } else {
             int step = step(ref);
             long p = packs.find(pack(ref), end(ref), name, offset, length, step);
-            room(p - pack(ref), packs.next(p, step) - p, 0);
+            resize(p - pack(ref), packs.next(p, step) - p, 0);
         }
         if (timed) {
             ref = db.redateFields(key, keyOffset, keyLength);
@@ -398,8 +398,8 @@ public final class Hashes {
     }
 
     /** Makes room for deadlines, if there is none. */
-    void keepDeadlines() {
-        if (db.hasFieldDeadlines(ref)) {
+    void keepExpiry() {
+        if (db.hasFieldExpiry(ref)) {
             return;
         }
         if (isLarge()) {
@@ -409,7 +409,7 @@ public final class Hashes {
         byte[] old = db.segment().asSlice(pack(ref), db.valueLength(ref)).toArray(ValueLayout.JAVA_BYTE);
         PackedFields source = new PackedFields(MemorySegment.ofArray(old));
         int bytes = old.length + source.count(0, old.length) / 2 * PackedFields.numberBytes(0);
-        ref = db.putTimed(key, keyOffset, keyLength, bytes, db.deadlineMillis(ref));
+        ref = db.putTimed(key, keyOffset, keyLength, bytes, db.expireAtMillis(ref));
         long at = pack(ref);
         for (long p = 0; p < old.length; ) {
             long next = source.next(p, 2);
@@ -424,14 +424,14 @@ public final class Hashes {
         long own = 0;
         boolean timed = false;
         if (ref != Keyspace.MISSING) {
-            own = db.deadlineMillis(ref);
-            timed = db.hasFieldDeadlines(ref);
+            own = db.expireAtMillis(ref);
+            timed = db.hasFieldExpiry(ref);
             int step = step(ref);
             long end = end(ref);
             for (long p = pack(ref); p < end; p = packs.next(p, step)) {
                 byte[] name = field.entry(p).copy();
                 byte[] to = value.entry(packs.next(p)).copy();
-                long dies = timed ? db.keyspace.fields().deadline(p) : 0;
+                long dies = timed ? db.keyspace.fields().expireAt(p) : 0;
                 large.put(name, 0, name.length, to, 0, to.length, dies);
             }
         }
@@ -443,7 +443,7 @@ public final class Hashes {
 
     /** Gives the packed hash room for {@code bytes} of fields; returns where these begin. */
     private long resize(long bytes) {
-        int own = db.hasFieldDeadlines(ref) ? Blobs.OWN_DEADLINE_BYTES : 0;
+        int own = db.hasFieldExpiry(ref) ? Blobs.OWN_DEADLINE_BYTES : 0;
         ref = db.resizePacked(key, keyOffset, keyLength, Math.toIntExact(own + bytes));
         return pack(ref);
     }

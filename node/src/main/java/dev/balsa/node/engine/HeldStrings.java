@@ -14,31 +14,31 @@ public final class HeldStrings {
     private final Slabs slabs;
     private final ValueSpace.Frees frees;
     /** Nearly always empty, and never long. */
-    private final List<Reading> readings = new ArrayList<>();
+    private final List<Pin> readings = new ArrayList<>();
 
     HeldStrings(Slabs slabs, ValueSpace.Frees frees) {
         this.slabs = slabs;
         this.frees = frees;
     }
 
-    private static final class Reading {
+    private static final class Pin {
         final int ref;
         int readers;
         boolean left;
 
-        Reading(int ref) {
+        Pin(int ref) {
             this.ref = ref;
         }
     }
 
     /** Keeps the string as it is until {@link Held#close}. */
     Held hold(int ref) {
-        Reading reading = find(ref);
+        Pin reading = find(ref);
         if (reading == null) {
-            reading = new Reading(ref);
+            reading = new Pin(ref);
             readings.add(reading);
         }
-        Reading held = reading;
+        Pin held = reading;
         held.readers++;
         return () -> {
             if (--held.readers == 0) {
@@ -50,8 +50,8 @@ public final class HeldStrings {
         };
     }
 
-    private @Nullable Reading find(int ref) {
-        for (Reading reading : readings) {
+    private @Nullable Pin find(int ref) {
+        for (Pin reading : readings) {
             if (reading.ref == ref) {
                 return reading;
             }
@@ -65,7 +65,7 @@ public final class HeldStrings {
 
     /** The key has it no more; false if nobody reads it. */
     boolean left(int ref) {
-        Reading reading = readings.isEmpty() ? null : find(ref);
+        Pin reading = readings.isEmpty() ? null : find(ref);
         if (reading != null) {
             reading.left = true;
         }
@@ -73,9 +73,9 @@ public final class HeldStrings {
     }
 
     /** Bytes that would be free without readers. */
-    public long heldBackBytes() {
+    public long deferredBytes() {
         long bytes = 0;
-        for (Reading reading : readings) {
+        for (Pin reading : readings) {
             bytes += reading.left ? slabs.capacity(reading.ref) : 0;
         }
         return bytes;

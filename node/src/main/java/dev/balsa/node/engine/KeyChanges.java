@@ -19,7 +19,7 @@ public final class KeyChanges {
     private final KeyEventSink sink;
     private final boolean named;
     private final boolean tracked;
-    private final @Nullable Follower follower;
+    private final @Nullable Listener follower;
     private boolean emptied;
     private boolean quiet;
     private boolean looksUp;
@@ -33,7 +33,7 @@ public final class KeyChanges {
     }
 
     /** As the other; {@code follower} hears of every change at once. */
-    public KeyChanges(KeyEventSink sink, boolean named, boolean tracked, @Nullable Follower follower) {
+    public KeyChanges(KeyEventSink sink, boolean named, boolean tracked, @Nullable Listener follower) {
         this.follower = follower;
         this.sink = sink;
         this.named = named;
@@ -41,7 +41,7 @@ public final class KeyChanges {
     }
 
     /** Hears on the engine thread which keys entries change. */
-    public interface Follower {
+    public interface Listener {
         void changed(int database, byte[] key, int offset, int length);
 
         /** Anything may be different from now on. */
@@ -67,15 +67,15 @@ public final class KeyChanges {
         return named;
     }
 
-    /** The command has run: what it has changed is told with the next {@link #tell}. */
-    public void settle() {
+    /** The command has run: what it has changed is told with the next {@link #publish}. */
+    public void endCommand() {
         if (tracked) {
             changed.values().forEach(change -> told.add(change.key()));
         }
     }
 
     /** Tells those who keep copies what commands have changed since the last call; false if that is nothing. */
-    public boolean tell(long origin) {
+    public boolean publish(long origin) {
         boolean any = emptied || !told.isEmpty();
         if (emptied) {
             sink.allChanged();

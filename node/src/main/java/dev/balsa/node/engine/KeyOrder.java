@@ -90,7 +90,7 @@ final class KeyOrder {
                         return (long) at << 33 | hashThere;
                     }
                     int ref = SlotTable.refAt(leaf, i);
-                    enough |= !walker.visit(ref, keyspace.isDeadKey(Slabs.offset(ref)));
+                    enough |= !walker.visit(ref, keyspace.isExpiredKey(Slabs.offset(ref)));
                     lastHash = hashThere;
                 }
                 hash = SlotTable.leafEnd(leaf, (int) hash);

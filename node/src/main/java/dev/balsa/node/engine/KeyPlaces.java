@@ -47,15 +47,15 @@ abstract sealed class KeyPlaces extends References permits Database {
             table = new SlotTable(blobs, KeyHash.SLOTS);
         }
         int ref = locate(key, offset, length);
-        long due = ref == 0 ? 0 : blobs.deadline(at(ref));
+        long due = ref == 0 ? 0 : blobs.expireAt(at(ref));
         if (due == 0 || !keyspace.isPast(due)) {
             return ref;
         }
-        if (keyspace.isDeadKey(at(ref))) {
+        if (keyspace.isExpiredKey(at(ref))) {
             removeExpired(ref);
             return locate(key, offset, length);
         }
-        removeDeadFields(ref, DEAD_FIELDS_MAX);
+        removeExpiredFields(ref, DEAD_FIELDS_MAX);
         return locate(key, offset, length);
     }
 
@@ -83,7 +83,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         }
         changed(key, keyOffset, keyLength);
         long at = Slabs.offset(old);
-        int entry = Blobs.hasDeadline(blobs.flags(at)) ? blobs.expiryEntry(at) : 0;
+        int entry = Blobs.hasExpiry(blobs.flags(at)) ? blobs.expiryEntry(at) : 0;
         int flags = Blobs.flags(kind, keyLength, valueLength, deadlineMillis != 0);
         blobs.writeHead(at, flags, key, keyOffset, keyLength, valueLength);
         writeExpiry(old, entry, deadlineMillis);
@@ -115,7 +115,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (old == 0) {
             keys.insert(ref, keyspace.epoch(), shared);
         } else {
-            entry = Blobs.hasDeadline(blobs.flags(oldAt)) ? blobs.expiryEntry(oldAt) : 0;
+            entry = Blobs.hasExpiry(blobs.flags(oldAt)) ? blobs.expiryEntry(oldAt) : 0;
             blobs.writeClock(Slabs.offset(ref), blobs.clock(oldAt));
             touchWritten(Slabs.offset(ref));
             keys.replace(ref, keyspace.epoch(), shared);
@@ -127,7 +127,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     private void writeExpiry(int ref, int entry, long deadlineMillis) {
         long at = Slabs.offset(ref);
         if (deadlineMillis != 0) {
-            blobs.writeDeadline(at, deadlineMillis);
+            blobs.writeExpiry(at, deadlineMillis);
             if (entry == 0) {
                 blobs.writeExpiryEntry(at, expiry().add(ref, deadlineMillis));
             } else {
@@ -148,7 +148,7 @@ abstract sealed class KeyPlaces extends References permits Database {
             touchWritten(oldAt);
             return old;
         }
-        long deadline = blobs.deadline(oldAt);
+        long deadline = blobs.expireAt(oldAt);
         int ref = write(Blobs.kind(flags), bytes, bytes, deadline);
         int kept = Math.min(bytes, blobs.valueLength(oldAt));
         long to = blobs.valueOffset(Slabs.offset(ref));
@@ -174,12 +174,12 @@ abstract sealed class KeyPlaces extends References permits Database {
     int redate(int ref, long deadlineMillis) {
         long at = Slabs.offset(ref);
         int flags = blobs.flags(at);
-        if (!Blobs.hasDeadline(flags) && deadlineMillis == 0) {
+        if (!Blobs.hasExpiry(flags) && deadlineMillis == 0) {
             return ref;
         }
         changed(key, keyOffset, keyLength);
-        if (Blobs.hasDeadline(flags) && deadlineMillis != 0 && keyspace.changeable(ref, viewIndex, slot)) {
-            blobs.writeDeadline(at, deadlineMillis);
+        if (Blobs.hasExpiry(flags) && deadlineMillis != 0 && keyspace.changeable(ref, viewIndex, slot)) {
+            blobs.writeExpiry(at, deadlineMillis);
             expiry().move(blobs.expiryEntry(at), ref, deadlineMillis);
             return ref;
         }
@@ -192,8 +192,8 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     int redateFields(int ref) {
         long next = keyspace.fields().next(at(ref), keyspace.large()::get);
-        long own = blobs.ownDeadline(at(ref));
-        int dated = redate(ref, FieldDeadlines.earlier(own, next));
+        long own = blobs.ownExpiry(at(ref));
+        int dated = redate(ref, FieldExpiry.earlier(own, next));
         if (next != Long.MAX_VALUE) {
             expiry().mark(blobs.expiryEntry(at(dated)), own == 0);
         }
@@ -201,7 +201,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Removes dead fields of the located hash, of a large one about {@code limit}; returns how much work it was. */
-    private int removeDeadFields(int ref, int limit) {
+    private int removeExpiredFields(int ref, int limit) {
         housekeeping = true;
         int live = ref;
         int work = 1;
@@ -209,7 +209,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (isLarge(ref)) {
             work += ((LargeHash) largeUnmarked(ref)).removeDue(keyspace.logMillis(), limit, names::add);
         } else {
-            int dead = keyspace.fields().deadBytes(at(ref), keyspace.logMillis());
+            int dead = keyspace.fields().expiredBytes(at(ref), keyspace.logMillis());
             if (dead > 0) {
                 names.addAll(keyspace.fields().firstNames(at(ref), dead));
                 live = resizeLocated(ref, valueLength(ref));
@@ -227,7 +227,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     private void removeExpired(int ref) {
         if (!keyspace.slots().hides(slot)) {
-            long own = blobs.hasFieldDeadlines(at(ref)) ? blobs.ownDeadline(at(ref)) : blobs.deadline(at(ref));
+            long own = blobs.hasFieldExpiry(at(ref)) ? blobs.ownExpiry(at(ref)) : blobs.expireAt(at(ref));
             if (own == 0 || own > keyspace.logMillis()) {
                 keyspace.listener().lastFieldsExpired(index, blobs.key(at(ref)));
             } else {
@@ -245,7 +245,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (dropLarge && Blobs.isLarge(blobs.flags(at))) {
             keyspace.dropLarge(blobs.largeId(at));
         }
-        if (Blobs.hasDeadline(blobs.flags(at))) {
+        if (Blobs.hasExpiry(blobs.flags(at))) {
             expiry().remove(blobs.expiryEntry(at));
         }
         keys().remove(keyspace.epoch(), keyspace.shared(viewIndex, slot));
@@ -289,14 +289,14 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Removes what is dead in a slot by the time that is set, although housekeeping may not know it yet. */
-    public void settle(int of) {
+    public void purgeExpired(int of) {
         List<byte[]> due = new ArrayList<>();
         long hash = 0;
         while (table != null && table.size(of) > 0 && hash < 1L << 32) {
             long[] leaf = Objects.requireNonNull(table.leaf(of, (int) hash));
             for (int i = SlotTable.lowerBound(leaf, hash); i < SlotTable.end(leaf); i = SlotTable.following(leaf, i)) {
                 long at = at(SlotTable.refAt(leaf, i));
-                if (blobs.deadline(at) != 0 && keyspace.isPast(blobs.deadline(at))) {
+                if (blobs.expireAt(at) != 0 && keyspace.isPast(blobs.expireAt(at))) {
                     due.add(blobs.key(at));
                 }
             }
@@ -339,7 +339,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         return (table == null ? 0 : table.usedBytes()) + (expiry == null ? 0 : expiry.usedBytes());
     }
 
-    long nextDeadlineMillis() {
+    long nextExpiryMillis() {
         return expiry == null ? Long.MAX_VALUE : expiry.nextMillis();
     }
 
@@ -352,11 +352,11 @@ abstract sealed class KeyPlaces extends References permits Database {
             }
             byte[] dead = blobs.key(at(ref));
             int located = locate(dead, 0, dead.length);
-            if (keyspace.fields().isDead(at(located), keyspace.large()::get, keyspace.logMillis())) {
+            if (keyspace.fields().isExpired(at(located), keyspace.large()::get, keyspace.logMillis())) {
                 removeExpired(located);
                 removed++;
             } else {
-                removed += removeDeadFields(located, limit - removed);
+                removed += removeExpiredFields(located, limit - removed);
             }
         }
         return removed;

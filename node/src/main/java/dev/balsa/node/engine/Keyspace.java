@@ -1,13 +1,13 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.shared.ClusterState;
-import dev.balsa.node.engine.shared.Loans;
+import dev.balsa.node.engine.shared.ClusterMetadata;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
-import dev.balsa.node.engine.shared.Senders;
+import dev.balsa.node.engine.shared.SessionTable;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.engine.shared.SourcePosition;
+import dev.balsa.node.engine.shared.TransactionTable;
 import dev.balsa.node.engine.shared.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
@@ -46,16 +46,16 @@ public final class Keyspace implements AutoCloseable {
     private final Blobs blobs;
     private final ValueSpace space;
     private final LargeValues large;
-    private final FieldDeadlines fields;
+    private final FieldExpiry fields;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private final WatchMarks marks = new WatchMarks();
     private final Waiters waiters = new Waiters();
     private final Waiters readers = new Waiters();
-    private ClusterState cluster = ClusterState.NONE;
+    private ClusterMetadata cluster = ClusterMetadata.NONE;
     private final Scripts scripts = new Scripts();
     private final SlotStates slots = new SlotStates();
-    private final Senders senders = new Senders();
-    private final Loans loans = new Loans();
+    private final SessionTable sessions = new SessionTable();
+    private final TransactionTable transactions = new TransactionTable();
     private final SourcePosition source = new SourcePosition();
     private final AccessClock accessClock = new AccessClock();
     private final Database[] databases;
@@ -65,9 +65,9 @@ public final class Keyspace implements AutoCloseable {
 
     private long logMillis;
     private long nowMillis;
-    private long deadMillis; // keys whose deadline is not after this are dead
+    private long expiredUpToMillis; // keys whose deadline is not after this are dead
     private boolean sawDue;
-    private boolean metDead;
+    private boolean sawExpired;
     private final LongCommand longCommand;
     private final HeldStrings strings;
     private int epoch = 1;
@@ -93,7 +93,7 @@ public final class Keyspace implements AutoCloseable {
         space = new ValueSpace(slabs, leaving);
         strings = new HeldStrings(slabs, leaving);
         large = new LargeValues(space);
-        fields = new FieldDeadlines(blobs);
+        fields = new FieldExpiry(blobs);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
             this.databases[i] = new Database(this, i);
@@ -125,7 +125,7 @@ public final class Keyspace implements AutoCloseable {
         for (int database : new int[] {a, b}) {
             waiters.changed(database);
             readers.changed(database);
-            loans.guests().changed(database);
+            transactions.remoteKeys().changed(database);
         }
     }
 
@@ -140,14 +140,14 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** A command has run: notes which keys have become ready for those who wait. */
-    public void settleReady() {
-        waiters.settle(this);
-        readers.settle(this);
+    public void markReadyKeys() {
+        waiters.markReady(this);
+        readers.markReady(this);
     }
 
     /** Whether it matters to somebody that a key changes. */
     boolean isObserved() {
-        return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || loans.guests().areHere();
+        return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere();
     }
 
     /** A key changes: nobody who watches it may believe otherwise, and who waits for it is to be served. */
@@ -155,7 +155,7 @@ public final class Keyspace implements AutoCloseable {
         marks.changed(database, key, offset, length);
         waiters.changed(database, key, offset, length);
         readers.changed(database, key, offset, length);
-        loans.guests().changed(database, key, offset, length);
+        transactions.remoteKeys().changed(database, key, offset, length);
     }
 
     /** As the other, for all keys of a database that is emptied now. */
@@ -164,7 +164,7 @@ public final class Keyspace implements AutoCloseable {
         marks.changed(database, key -> databases[database].find(key, 0, key.length) != MISSING);
         waiters.changed(database);
         readers.changed(database);
-        loans.guests().changed(database);
+        transactions.remoteKeys().changed(database);
     }
 
     private void noteEmptied() {
@@ -180,11 +180,11 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** What is not about keys. FLUSHALL leaves it alone. */
-    public ClusterState cluster() {
+    public ClusterMetadata cluster() {
         return cluster;
     }
 
-    public void cluster(ClusterState changed) {
+    public void cluster(ClusterMetadata changed) {
         cluster = changed;
     }
 
@@ -194,13 +194,13 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Who numbers its writes, and what they were answered. */
-    public Senders senders() {
-        return senders;
+    public SessionTable sessions() {
+        return sessions;
     }
 
     /** What the group has lent, and what became of commands that have borrowed. */
-    public Loans loans() {
-        return loans;
+    public TransactionTable transactions() {
+        return transactions;
     }
 
     /** Removes at most {@code limit} keys of a slot that is not the group's; returns how many. */
@@ -243,14 +243,14 @@ public final class Keyspace implements AutoCloseable {
     public void time(long logMillis, long nowMillis) {
         this.logMillis = source.isFollowed() ? 0 : logMillis;
         this.nowMillis = nowMillis;
-        deadMillis = nowMillis;
+        expiredUpToMillis = nowMillis;
         sawDue = false;
     }
 
     /** Sets the time for commands of an appendonly file, which deletes what died: no key dies of its deadline. */
     public void timeOfLoading(long millis) {
         time(0, millis);
-        deadMillis = 0;
+        expiredUpToMillis = 0;
     }
 
     public long logMillis() {
@@ -263,7 +263,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Whether a deadline that is given now has passed already. */
     public boolean isPast(long deadlineMillis) {
-        return deadlineMillis <= deadMillis;
+        return deadlineMillis <= expiredUpToMillis;
     }
 
     /** Whether a lookup since {@link #time} met a key that is due by {@code nowMillis} but not by {@code logMillis}. */
@@ -272,47 +272,47 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Whether a lookup since the last call met a key that is dead. */
-    public boolean hasMetDead() {
-        boolean met = metDead;
-        metDead = false;
+    public boolean sawExpired() {
+        boolean met = sawExpired;
+        sawExpired = false;
         return met;
     }
 
     /** Whether a key with this deadline counts as missing now. */
-    boolean isDead(long deadlineMillis) {
-        if (deadlineMillis == 0 || deadlineMillis > deadMillis) {
+    boolean isExpired(long deadlineMillis) {
+        if (deadlineMillis == 0 || deadlineMillis > expiredUpToMillis) {
             return false;
         }
         sawDue |= deadlineMillis > logMillis;
-        metDead = true;
+        sawExpired = true;
         return true;
     }
 
     /** Whether the key of a blob counts as missing now. */
-    boolean isDeadKey(long at) {
-        long due = blobs.deadline(at);
-        if (due == 0 || due > deadMillis) {
+    boolean isExpiredKey(long at) {
+        long due = blobs.expireAt(at);
+        if (due == 0 || due > expiredUpToMillis) {
             return false;
         }
-        if (!blobs.hasFieldDeadlines(at)) {
-            return isDead(due);
+        if (!blobs.hasFieldExpiry(at)) {
+            return isExpired(due);
         }
-        if (!fields.isDead(at, large::get, deadMillis)) {
+        if (!fields.isExpired(at, large::get, expiredUpToMillis)) {
             return false;
         }
-        sawDue |= !fields.isDead(at, large::get, logMillis);
-        metDead = true;
+        sawDue |= !fields.isExpired(at, large::get, logMillis);
+        sawExpired = true;
         return true;
     }
 
     /** How deadlines of fields are read. */
-    FieldDeadlines fields() {
+    FieldExpiry fields() {
         return fields;
     }
 
     /**
      * Removes at most {@code limit} keys, or fields, that are dead by log time; returns how many: 0 also when the limit
-     * went into sorting deadlines. All are removed when {@link #nextDeadlineMillis} is after the log time.
+     * went into sorting deadlines. All are removed when {@link #nextExpiryMillis} is after the log time.
      */
     public int removeDue(int limit) {
         int removed = 0;
@@ -323,10 +323,10 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Deadline of the key that dies next (in milliseconds; a little early is allowed), or Long.MAX_VALUE. */
-    public long nextDeadlineMillis() {
+    public long nextExpiryMillis() {
         long next = Long.MAX_VALUE;
         for (Database database : databases) {
-            next = Math.min(next, database.nextDeadlineMillis());
+            next = Math.min(next, database.nextExpiryMillis());
         }
         return next;
     }
@@ -419,7 +419,7 @@ public final class Keyspace implements AutoCloseable {
      * @param limit blobs to free in this call
      */
     public boolean reclaim(int limit) {
-        settle();
+        releaseClosedView();
         int left = leaving.free(limit - slots.sweep(limit, this::removeKeys));
         // What was dropped waits for the view to close: queueing each of its blobs would take memory for nothing.
         while (left > 0 && view == null && !dropped.isEmpty()) {
@@ -449,7 +449,7 @@ public final class Keyspace implements AutoCloseable {
      * open snapshot closes or the last reader of a value ends. What is to be evicted must not be counted twice.
      */
     public long leavingBytes() {
-        return Math.min(usedBytes(), leaving.bytes() + droppedBytes + space.heldBackBytes());
+        return Math.min(usedBytes(), leaving.bytes() + droppedBytes + space.deferredBytes());
     }
 
     /** Bytes of address space in pages that hold blobs; more than the blobs' own bytes by what is fragmented. */
@@ -458,8 +458,8 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Bytes of address space that no page uses: writes are refused before this falls below what an entry may add. */
-    public long roomBytes() {
-        return slabs.roomBytes();
+    public long freeBytes() {
+        return slabs.freeBytes();
     }
 
     /** Where large values keep their bytes. */
@@ -504,7 +504,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** An immutable view of everything as it is now, taken in O(tables) without copying; one at a time. */
     public Snapshot snapshot() {
-        settle();
+        releaseClosedView();
         if (view != null) {
             throw new IllegalStateException("A snapshot is open");
         }
@@ -522,11 +522,11 @@ public final class Keyspace implements AutoCloseable {
 
     /** Whether a snapshot is open. */
     public boolean snapshotOpen() {
-        settle();
+        releaseClosedView();
         return view != null;
     }
 
-    private void settle() {
+    private void releaseClosedView() {
         if (view != null && view.isClosed()) {
             view = null;
             slabs.unseal();

@@ -122,7 +122,7 @@ public final class Lists {
         if (packedCount > 0) {
             large.addChunk(pack.memory(), at, (int) packedBytes);
         }
-        long deadline = ref == Keyspace.MISSING ? 0 : db.deadlineMillis(ref);
+        long deadline = ref == Keyspace.MISSING ? 0 : db.expireAtMillis(ref);
         moved(db.putLarge(key, keyOffset, keyLength, ValueType.LIST, large, deadline));
     }
 
@@ -168,13 +168,13 @@ public final class Lists {
             pack.replace(db.valueOffset(ref), seek(index), value, offset, length);
             resize(bytes + more);
         }
-        settle();
+        normalize();
     }
 
     /** Removes {@code count} elements from an index on, and the key with the last one. */
     public void removeRange(long index, long count) {
         takeOut(index, count);
-        settle();
+        normalize();
     }
 
     /** Keeps {@code count} > 0 elements from an index on and removes all others. */
@@ -187,7 +187,7 @@ public final class Lists {
             takeOut(0, index);
         }
         if (behind > 0 || index > 0) {
-            settle();
+            normalize();
         }
     }
 
@@ -199,7 +199,7 @@ public final class Lists {
             takeOut(fromFirst ? 0 : last, 1);
             willAdd(length, 1);
             push(!fromFirst, text, 0, length);
-            settle();
+            normalize();
         }
         return length;
     }
@@ -226,7 +226,7 @@ public final class Lists {
             if (isLarge) {
                 db.changed(ref);
             }
-            settle();
+            normalize();
         }
         return removed;
     }
@@ -278,7 +278,7 @@ public final class Lists {
     }
 
     /** After elements were taken out: an empty list goes, a large one that is small enough becomes packed. */
-    private void settle() {
+    private void normalize() {
         if (size() == 0) {
             db.remove(key, keyOffset, keyLength);
             moved(Keyspace.MISSING);
@@ -290,7 +290,7 @@ public final class Lists {
         long at = large().firstChunk();
         int bytes = pack.bytes(at);
         if (QuickList.fitsHalf(limit(), bytes, size())) {
-            long deadline = db.deadlineMillis(ref);
+            long deadline = db.expireAtMillis(ref);
             moved(db.putPacked(key, keyOffset, keyLength, ValueType.LIST, false, bytes, deadline));
             // The old value's blobs are still there: they are freed later, in slices.
             MemorySegment.copy(pack.memory(), at, pack.memory(), db.valueOffset(ref), bytes);

@@ -52,8 +52,8 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** Deadline in milliseconds since 1970, 0 = none. */
-    public long deadlineMillis(int ref) {
-        return blobs.ownDeadline(at(ref));
+    public long expireAtMillis(int ref) {
+        return blobs.ownExpiry(at(ref));
     }
 
     /** The memory that offsets refer to. */
@@ -103,8 +103,8 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     /** Whether fields of the hash have deadlines, or had. */
-    boolean hasFieldDeadlines(int ref) {
-        return blobs.hasFieldDeadlines(at(ref));
+    boolean hasFieldExpiry(int ref) {
+        return blobs.hasFieldExpiry(at(ref));
     }
 
     /** A large value, to read. */
@@ -184,7 +184,7 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Bytes that key, value and their bookkeeping take. */
     public long memoryBytes(int ref) {
-        boolean deadline = Blobs.hasDeadline(blobs.flags(at(ref)));
+        boolean deadline = Blobs.hasExpiry(blobs.flags(at(ref)));
         long value = isLarge(ref) ? large(ref).memoryBytes() : 0;
         return value + slabs.capacity(ref) + Long.BYTES + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }

@@ -47,14 +47,14 @@ public final class ScoredMembers {
 
     /** Adds a member whose name lies in memory. */
     public void add(MemorySegment memory, long offset, int length, double score) {
-        int at = room(length);
+        int at = ensureCapacity(length);
         MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, offset, bytes, at, length);
         added(at + length, score);
     }
 
     /** Adds a member whose name is a number's text. */
     public void add(long number, double score) {
-        int at = room(Decimal.LENGTH_MAX);
+        int at = ensureCapacity(Decimal.LENGTH_MAX);
         int length = Decimal.write(number, digits);
         System.arraycopy(digits, 0, bytes, at, length);
         added(at + length, score);
@@ -62,12 +62,12 @@ public final class ScoredMembers {
 
     /** Adds a member. */
     public void add(byte[] name, int offset, int length, double score) {
-        int at = room(length);
+        int at = ensureCapacity(length);
         System.arraycopy(name, offset, bytes, at, length);
         added(at + length, score);
     }
 
-    private int room(int length) {
+    private int ensureCapacity(int length) {
         int at = count == 0 ? 0 : ends[count - 1];
         int needed = Math.addExact(at, length);
         if (needed > bytes.length) {

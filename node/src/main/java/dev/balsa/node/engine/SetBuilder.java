@@ -103,7 +103,7 @@ public final class SetBuilder {
             sets.add(member, 0, member.length);
         }
         if (deadlineMillis != 0) {
-            db.setDeadline(key, offset, length, deadlineMillis);
+            db.setExpiry(key, offset, length, deadlineMillis);
         }
     }
 

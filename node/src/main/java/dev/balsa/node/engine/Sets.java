@@ -1,11 +1,11 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.value.Chance;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.Intset;
 import dev.balsa.node.engine.value.LargeSet;
 import dev.balsa.node.engine.value.Listpack;
+import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.node.engine.value.StringView;
 
 /**
@@ -124,7 +124,7 @@ public final class Sets {
             return element;
         }
         long at = db.valueOffset(ref);
-        int index = (int) Math.unsignedMultiplyHigh(Chance.mixed(seed), size(ref));
+        int index = (int) Math.unsignedMultiplyHigh(SplitMix64.mixed(seed), size(ref));
         if (db.isIntset(ref)) {
             member.number(intsets.get(at, index));
         } else {
@@ -287,7 +287,7 @@ public final class Sets {
             numbers[i] = intsets.get(at, i);
             bytes += Listpack.numberBytes(numbers[i]);
         }
-        ref = db.putPacked(key, keyOffset, keyLength, ValueType.SET, false, bytes, db.deadlineMillis(ref));
+        ref = db.putPacked(key, keyOffset, keyLength, ValueType.SET, false, bytes, db.expireAtMillis(ref));
         at = db.valueOffset(ref);
         packs.init(at);
         for (long number : numbers) {
@@ -299,7 +299,7 @@ public final class Sets {
         LargeSet large = new LargeSet(db.keyspace.space());
         long deadline = 0;
         if (ref != Keyspace.MISSING) {
-            deadline = db.deadlineMillis(ref);
+            deadline = db.expireAtMillis(ref);
             forEach(ref, view -> {
                 byte[] value = view.copy();
                 large.add(value, 0, value.length);

@@ -1,6 +1,6 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.ClusterMetadata;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.shared.WatchMarks;
@@ -23,10 +23,10 @@ public interface Snapshot extends AutoCloseable {
     byte[] waiters();
 
     /** Whether nobody waited. */
-    boolean nobodyWaits();
+    boolean hasNoWaiters();
 
     /** What is not about keys, at that moment. */
-    ClusterState cluster();
+    ClusterMetadata cluster();
 
     /** How far another server was followed at that moment; empty: none was. */
     byte[] source();
@@ -35,10 +35,10 @@ public interface Snapshot extends AutoCloseable {
     byte[] slots();
 
     /** Who had numbered its writes, and what they were answered; empty: nobody. */
-    byte[] senders();
+    byte[] sessions();
 
     /** What was lent to commands in other groups, and what became of those here; empty: there was never any. */
-    byte[] loans();
+    byte[] transactions();
 
     /** Scripts and functions at that moment. */
     Scripts.View scripts();
@@ -59,7 +59,7 @@ public interface Snapshot extends AutoCloseable {
     long size(int database);
 
     /** Number of keys with a deadline at that moment. */
-    long sizeWithDeadline(int database);
+    long sizeWithExpiry(int database);
 
     @Override
     void close();

@@ -1,7 +1,7 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.ClusterMetadata;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -42,11 +42,11 @@ final class SnapshotView implements Snapshot {
     private final Blobs blobs;
     private final LargeValues.View large;
     private final EncodingLimits limits;
-    private final FieldDeadlines fields;
+    private final FieldExpiry fields;
     private final long logMillis;
     private final SlotTable.@Nullable Roots[] roots;
     private final long[] sizes;
-    private final long[] sizesWithDeadline;
+    private final long[] sizesWithExpiry;
     private volatile int listed;
     private volatile int passed;
     private volatile boolean closed;
@@ -54,12 +54,12 @@ final class SnapshotView implements Snapshot {
     private boolean used;
     private byte[] marks = {};
     private byte[] waiters = {};
-    private boolean nobodyWaits = true;
-    private ClusterState cluster = ClusterState.NONE;
+    private boolean hasNoWaiters = true;
+    private ClusterMetadata cluster = ClusterMetadata.NONE;
     private byte[] source = {};
     private byte[] slots = {};
-    private byte[] senders = {};
-    private byte[] loans = {};
+    private byte[] sessions = {};
+    private byte[] transactions = {};
     private BitSet leftOut = new BitSet();
     private Scripts.View scripts = new Scripts().view();
     private LongCommand.View longCommand = LongCommand.View.NONE;
@@ -70,15 +70,15 @@ final class SnapshotView implements Snapshot {
         this.blobs = blobs;
         this.large = large;
         this.logMillis = logMillis;
-        fields = new FieldDeadlines(blobs);
+        fields = new FieldExpiry(blobs);
         int count = databases.length;
         roots = new SlotTable.Roots[count];
         sizes = new long[count];
-        sizesWithDeadline = new long[count];
+        sizesWithExpiry = new long[count];
         for (int i = 0; i < count; i++) {
             SlotTable table = databases[i].table();
             sizes[i] = databases[i].size();
-            sizesWithDeadline[i] = databases[i].sizeWithDeadline();
+            sizesWithExpiry[i] = databases[i].sizeWithExpiry();
             if (table != null && table.size() > 0) {
                 roots[i] = table.roots();
             }
@@ -113,11 +113,11 @@ final class SnapshotView implements Snapshot {
     void shared(Keyspace of) {
         marks = of.marks().toBytes();
         waiters = of.waiters().toBytes();
-        nobodyWaits = of.waiters().isEmpty();
+        hasNoWaiters = of.waiters().isEmpty();
         cluster = of.cluster();
         source = of.source().toBytes();
-        senders = of.senders().toBytes();
-        loans = of.loans().toBytes();
+        sessions = of.sessions().toBytes();
+        transactions = of.transactions().toBytes();
         scripts = of.scripts().view();
         longCommand = of.longCommand().view();
         if (of.slots().version() != 0) {
@@ -132,17 +132,17 @@ final class SnapshotView implements Snapshot {
     }
 
     @Override
-    public byte[] senders() {
-        return senders;
+    public byte[] sessions() {
+        return sessions;
     }
 
     @Override
-    public byte[] loans() {
-        return loans;
+    public byte[] transactions() {
+        return transactions;
     }
 
     @Override
-    public ClusterState cluster() {
+    public ClusterMetadata cluster() {
         return cluster;
     }
 
@@ -172,8 +172,8 @@ final class SnapshotView implements Snapshot {
     }
 
     @Override
-    public boolean nobodyWaits() {
-        return nobodyWaits;
+    public boolean hasNoWaiters() {
+        return hasNoWaiters;
     }
 
     @Override
@@ -187,8 +187,8 @@ final class SnapshotView implements Snapshot {
     }
 
     @Override
-    public long sizeWithDeadline(int database) {
-        return sizesWithDeadline[database];
+    public long sizeWithExpiry(int database) {
+        return sizesWithExpiry[database];
     }
 
     @Override
@@ -250,7 +250,7 @@ final class SnapshotView implements Snapshot {
         for (long place = keys.start(slot); place < keys.start(slot + 1); place++) {
             long at = Slabs.offset(keys.ref(place));
             entry.moveTo(at);
-            if (!fields.isDead(at, large, logMillis)) {
+            if (!fields.isExpired(at, large, logMillis)) {
                 visitor.visit(database, entry);
             }
         }

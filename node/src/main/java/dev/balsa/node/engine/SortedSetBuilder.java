@@ -67,7 +67,7 @@ public final class SortedSetBuilder {
         }
         SortedSets sets = new SortedSets(database.keyspace);
         sets.store(database, key, 0, key.length, few, few.byScore());
-        database.setDeadline(key, 0, key.length, deadlineMillis);
+        database.setExpiry(key, 0, key.length, deadlineMillis);
         return true;
     }
 

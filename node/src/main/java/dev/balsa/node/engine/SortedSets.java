@@ -194,7 +194,7 @@ public final class SortedSets {
     public void seek(int rank) {
         if (large != null) {
             cursor.seek(large.tree(), rank);
-            standAtCursor();
+            seekToCursor();
         } else {
             boolean fromEnd = rank > size / 2;
             place = listpack.seek(at, fromEnd ? (long) STEP * (rank - size) : (long) STEP * rank);
@@ -207,7 +207,7 @@ public final class SortedSets {
         if (large != null) {
             boolean moved = reverse ? cursor.previous() : cursor.next();
             if (moved) {
-                standAtCursor();
+                seekToCursor();
             }
             return moved;
         }
@@ -226,7 +226,7 @@ public final class SortedSets {
         return true;
     }
 
-    private void standAtCursor() {
+    private void seekToCursor() {
         element = cursor.ref();
         score = cursor.score();
     }
@@ -538,7 +538,7 @@ public final class SortedSets {
             set.insert(name, 0, nameLength, score);
             more = step(false);
         }
-        ref = db().putLarge(key, keyOffset, keyLength, ValueType.ZSET, set, db().deadlineMillis(ref));
+        ref = db().putLarge(key, keyOffset, keyLength, ValueType.ZSET, set, db().expireAtMillis(ref));
         large = set;
     }
 

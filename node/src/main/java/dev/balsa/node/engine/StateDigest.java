@@ -1,9 +1,9 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
-import dev.balsa.node.engine.shared.Senders;
+import dev.balsa.node.engine.shared.SessionTable;
+import dev.balsa.node.engine.shared.TransactionTable;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeValue;
@@ -34,17 +34,17 @@ public record StateDigest(long high, long low, long keys) {
     public static StateDigest of(Snapshot snapshot) {
         Sum sum = new Sum(snapshot.logMillis());
         snapshot.forEach(sum);
-        if (!snapshot.nobodyWaits()) {
+        if (!snapshot.hasNoWaiters()) {
             sum.part(snapshot.waiters());
         }
         if (snapshot.slots().length > 0) {
             sum.part(snapshot.slots());
         }
-        if (snapshot.senders().length > 0) {
-            sum.part(Senders.withoutReplies(snapshot.senders()));
+        if (snapshot.sessions().length > 0) {
+            sum.part(SessionTable.withoutReplies(snapshot.sessions()));
         }
-        if (snapshot.loans().length > 0) {
-            sum.part(Loans.withoutReplies(snapshot.loans()));
+        if (snapshot.transactions().length > 0) {
+            sum.part(TransactionTable.withoutReplies(snapshot.transactions()));
         }
         sum.longCommand(snapshot.longCommand());
         sum.scripts(snapshot.scripts());
@@ -96,9 +96,9 @@ public record StateDigest(long high, long low, long keys) {
         @Override
         public void visit(int database, EntryView entry) {
             long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
-            state = fold(state ^ entry.deadlineMillis(), P2);
+            state = fold(state ^ entry.expireAtMillis(), P2);
             state = hash(state, entry.segment(), entry.keyOffset(), entry.keyLength());
-            if (entry.hasFieldDeadlines()) {
+            if (entry.hasFieldExpiry()) {
                 state = liveFields(state, entry);
             } else if (entry.isLarge()) {
                 this.state = state;
@@ -121,7 +121,7 @@ public record StateDigest(long high, long low, long keys) {
                 LargeHash hash = (LargeHash) entry.large();
                 StringView view = new StringView(entry.segment());
                 hash.table().forEach(field -> {
-                    long deadline = hash.deadline(field);
+                    long deadline = hash.expireAt(field);
                     if (deadline == 0 || deadline > logMillis) {
                         text(hash.name(field, view));
                         text(hash.value(field, view));

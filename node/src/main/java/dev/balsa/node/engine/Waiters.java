@@ -126,7 +126,7 @@ public final class Waiters {
      * @param command as a RESP array
      */
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
-    public record Wish(Kind kind, byte[] group, List<byte[]> keys, long deadlineMillis, byte[] command) {}
+    public record BlockRequest(Kind kind, byte[] group, List<byte[]> keys, long deadlineMillis, byte[] command) {}
 
     private static int byDeadline(Waiter a, Waiter b) {
         int first = Long.compare(a.deadlineMillis, b.deadlineMillis);
@@ -151,7 +151,7 @@ public final class Waiters {
     }
 
     /** Has a command wait behind those that wait already; returns its id, which is never used again. */
-    public long add(int database, Wish wish) {
+    public long add(int database, BlockRequest wish) {
         Topic topic = new Topic(wish.kind(), ByteBuffer.wrap(wish.group()));
         List<Key> keys = new ArrayList<>(wish.keys().size());
         for (byte[] key : wish.keys()) {
@@ -277,7 +277,7 @@ public final class Waiters {
     }
 
     /** Any key may serve somebody who was passed over. */
-    public void lookAgain() {
+    public void recheckAll() {
         touched.addAll(places.sequencedKeySet());
     }
 
@@ -318,7 +318,7 @@ public final class Waiters {
     }
 
     /** A command has run: the keys that it touched are ready if they are what somebody waits for. */
-    public void settle(Keyspace keyspace) {
+    public void markReady(Keyspace keyspace) {
         if (touched.isEmpty()) {
             return;
         }

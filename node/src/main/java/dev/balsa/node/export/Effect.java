@@ -67,11 +67,11 @@ final class Effect {
             text.bulk(key);
         } else if (database.type(ref) == ValueType.STRING) {
             out.payload(database.memoryBytes(ref));
-            long deadline = database.deadlineMillis(ref);
+            long deadline = database.expireAtMillis(ref);
             TimedCommand.writeString(out, index, key, deadline == 0 ? TimedCommand.NONE : deadline, database, ref);
         } else {
             out.payload(database.memoryBytes(ref));
-            if (database.type(ref) == ValueType.HASH && database.entry(ref).hasFieldDeadlines()) {
+            if (database.type(ref) == ValueType.HASH && database.entry(ref).hasFieldExpiry()) {
                 // Redis and Valkey cannot read each other's payloads with field TTLs.
                 out.atomically(() -> {
                     writeRestore(out, index, key, database, RdbDialect.REDIS_7_0);
@@ -89,7 +89,7 @@ final class Effect {
         RespWriter text = out.command(index, 6);
         text.bulk(RESTORE);
         text.bulk(key);
-        text.bulk(database.deadlineMillis(ref));
+        text.bulk(database.expireAtMillis(ref));
         text.bulk(DumpPayload.dump(database.entry(ref), dialect));
         text.bulk("REPLACE");
         text.bulk("ABSTTL");

@@ -21,7 +21,7 @@ public abstract class EffectOutput {
     protected abstract RespWriter next() throws IOException;
 
     /** Whether what a command did is to be written at all. */
-    protected boolean takes(Command command) {
+    protected boolean accepts(Command command) {
         return true;
     }
 

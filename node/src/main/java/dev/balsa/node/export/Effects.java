@@ -1,14 +1,14 @@
 package dev.balsa.node.export;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Rewrite;
-import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.command.call.Transaction;
-import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.Guests;
+import dev.balsa.node.engine.shared.RemoteKeys;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Writes what commands do while they run, as commands that any redis-server understands: for the export of a log, and
  * for servers that follow a replica. Owned by the engine thread.
  */
-public final class Effects implements Witness {
+public final class Effects implements ChangeRecorder {
     private static final int SLICE = 1024;
 
     private final EffectOutput out;
@@ -64,7 +64,7 @@ public final class Effects implements Witness {
             return;
         }
         timeMillis = keyspace.logMillis();
-        while (keyspace.nextDeadlineMillis() <= timeMillis) {
+        while (keyspace.nextExpiryMillis() <= timeMillis) {
             keyspace.removeDue(SLICE);
         }
     }
@@ -100,8 +100,8 @@ public final class Effects implements Witness {
                 runOne(command, call);
             } else if (command.runsScript() || Transaction.isOne(command.spec())) {
                 runWhole(command, call);
-            } else if (Settlement.isOne(command.spec().name()) || command.spec().name().equals("balsa|return")) {
-                runLent(command, call);
+            } else if (CommitRequest.isOne(command.spec().name()) || command.spec().name().equals("balsa|return")) {
+                runCrossGroup(command, call);
             } else {
                 // Marks of watched keys and the like are state that no other server has.
                 command.body().run(call);
@@ -114,7 +114,7 @@ public final class Effects implements Witness {
     @SuppressWarnings("ReferenceEquality") // Rows of one table.
     private boolean isOrdinary(Command command) {
         if (command != ordinary) {
-            if (command.runsScript() || command.spec().name().startsWith("balsa|") || !out.takes(command)) {
+            if (command.runsScript() || command.spec().name().startsWith("balsa|") || !out.accepts(command)) {
                 return false;
             }
             ordinary = command;
@@ -139,14 +139,14 @@ public final class Effects implements Witness {
     }
 
     /** No other server has keys on loan: each group tells what is left under its own. */
-    private void runLent(Command command, Call call) throws IOException {
-        Set<Guests.Place> changed = call.keyspace().loans().guests().changed();
+    private void runCrossGroup(Command command, Call call) throws IOException {
+        Set<RemoteKeys.Place> changed = call.keyspace().transactions().remoteKeys().changed();
         changed.clear(); // A step that comes too late changes nothing.
         lent = true;
         out.beginWhole();
         try {
             command.body().run(call);
-            for (Guests.Place place : changed) {
+            for (RemoteKeys.Place place : changed) {
                 writeLeft(place, call.keyspace());
             }
         } finally {
@@ -155,7 +155,7 @@ public final class Effects implements Witness {
         }
     }
 
-    private void writeLeft(Guests.Place place, Keyspace keyspace) throws IOException {
+    private void writeLeft(RemoteKeys.Place place, Keyspace keyspace) throws IOException {
         try {
             Effect.writeLeft(out, place.database(), place.key(), keyspace.database(place.database()));
         } catch (UncheckedIOException e) {
@@ -260,7 +260,7 @@ public final class Effects implements Witness {
             }
         } else if (existed || !word.equals("GETEX")) {
             // GETEX of a missing key changes nothing, and has not even parsed its time.
-            long deadline = timed ? TimedCommand.deadline(word, args, now) : TimedCommand.NONE;
+            long deadline = timed ? TimedCommand.expireAt(word, args, now) : TimedCommand.NONE;
             if (deadline != TimedCommand.NONE && deadline <= now) {
                 // The command deleted its key, or its condition did not hold.
                 if (existed && !exists(call)) {

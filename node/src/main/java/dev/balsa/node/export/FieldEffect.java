@@ -95,8 +95,8 @@ final class FieldEffect {
         for (byte[] field : fields) {
             if (ref == Keyspace.MISSING || !hashes.find(ref, field, 0, field.length)) {
                 deleted.add(field);
-            } else if (hashes.deadline() != PERSISTENT || mayHavePersisted) {
-                byExpiry.computeIfAbsent(hashes.deadline(), _ -> new ArrayList<>()).add(field);
+            } else if (hashes.expireAt() != PERSISTENT || mayHavePersisted) {
+                byExpiry.computeIfAbsent(hashes.expireAt(), _ -> new ArrayList<>()).add(field);
             }
         }
         for (Map.Entry<Long, List<byte[]>> group : byExpiry.entrySet()) {

@@ -6,8 +6,8 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandParts;
 import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
-import dev.balsa.node.command.call.NumberedCommands;
 import dev.balsa.node.command.call.ReadyKeys;
+import dev.balsa.node.command.call.SessionTracker;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.Keyspace;
@@ -56,7 +56,7 @@ public final class LogExport {
     private final RespWriter reply = new RespWriter(4096);
     private final Scripting scripting;
     private final Call call;
-    private final NumberedCommands numbered;
+    private final SessionTracker numbered;
     private final ReadyKeys ready;
     private long logMillis;
     private long snapshotIndex;
@@ -76,10 +76,10 @@ public final class LogExport {
         this.out = out;
         effects = new Effects(out);
         scripting = new Scripting(Commands.TABLE, new Surroundings());
-        scripting.witness(effects);
+        scripting.recorder(effects);
         call = new Call(keyspace, args, reply, scripting);
         keyspace.listener(new Removals());
-        numbered = new NumberedCommands(keyspace, new Nobody());
+        numbered = new SessionTracker(keyspace, new DiscardingListener());
         ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, call.context());
     }
 
@@ -172,7 +172,7 @@ public final class LogExport {
 
     private void muteIfSlotsMoved() {
         if (onlyTheEnd) {
-            scripting.witness(null);
+            scripting.recorder(null);
             keyspace.listener(KeyspaceListener.NONE);
         }
     }
@@ -245,7 +245,7 @@ public final class LogExport {
         reply.reset();
         call.next(database, seed);
         Execution.run(command, mayWait ? call.mayWait() : call);
-        Waiters.@Nullable Wish wish = call.wish();
+        Waiters.@Nullable BlockRequest wish = call.blockRequest();
         if (wish != null) {
             keyspace.waiters().forgetTouched();
             numbered.waits(keyspace.waiters().add(database, wish));
@@ -307,7 +307,7 @@ public final class LogExport {
     }
 
     /** Nobody is answered. */
-    private static final class Nobody implements ReadyKeys.Listener {
+    private static final class DiscardingListener implements ReadyKeys.Listener {
         @Override
         public int protocol(long id) {
             return 2;

@@ -52,7 +52,7 @@ public final class SlotsUsed {
             used.inSnapshot(snapshots.getFirst());
         }
         Path directory = group.resolve("log");
-        if (isFounded(directory) || !snapshots.isEmpty()) {
+        if (isBootstrapped(directory) || !snapshots.isEmpty()) {
             try (SegmentLogReader log = SegmentLogReader.open(directory)) {
                 used.inLog(log);
             }
@@ -61,7 +61,7 @@ public final class SlotsUsed {
     }
 
     /** A first start that was killed may have left no more than the beginning of a log. */
-    private static boolean isFounded(Path log) throws IOException {
+    private static boolean isBootstrapped(Path log) throws IOException {
         if (!Files.isDirectory(log)) {
             return false;
         }

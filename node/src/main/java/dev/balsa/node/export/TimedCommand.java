@@ -37,7 +37,7 @@ final class TimedCommand {
      * @param word of a command that is exported as {@link dev.balsa.node.command.call.Export#TIMED}
      * @param nowMillis log time
      */
-    static long deadline(String word, Args args, long nowMillis) {
+    static long expireAt(String word, Args args, long nowMillis) {
         return switch (word) {
             case "SET" -> lastTime(args, 3, nowMillis);
             case "GETEX" -> lastTime(args, 2, nowMillis);

@@ -1,6 +1,6 @@
 package dev.balsa.node.feed;
 
-import dev.balsa.node.replication.GroupOnlookers;
+import dev.balsa.node.replication.ApplyListeners;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -21,7 +21,7 @@ final class FeedBackend implements Backend {
     private static final int LOOK_MILLIS = 10;
 
     private final HostedGroup group;
-    private final GroupOnlookers onlookers;
+    private final ApplyListeners applyListeners;
     private final GroupFeed feed;
     private final List<FeedRead> waiting = new ArrayList<>();
     private boolean looks;
@@ -30,7 +30,7 @@ final class FeedBackend implements Backend {
 
     FeedBackend(HostedGroup group) {
         this.group = group;
-        this.onlookers = group.slots().onlookers();
+        this.applyListeners = group.slots().applyListeners();
         feed = new GroupFeed(group, this::serveSoon);
     }
 
@@ -61,11 +61,11 @@ final class FeedBackend implements Backend {
     /** Keeps so much from now on; 0: there is no feed. Fails if it cannot begin now. */
     void keep(long most) {
         bytesMax = most;
-        look();
+        reconcile();
     }
 
     /** Begins or ends, if that is still to be done. Called each second. */
-    void look() {
+    void reconcile() {
         long most = bytesMax;
         if (most == 0 && !open) {
             return;
@@ -75,7 +75,7 @@ final class FeedBackend implements Backend {
                 feed.keep(most, false);
                 if (most == 0 && open) {
                     open = false;
-                    onlookers.remove(feed);
+                    applyListeners.remove(feed);
                 }
             });
             return;
@@ -84,7 +84,7 @@ final class FeedBackend implements Backend {
         var _ = group.view(() -> {
             if (!open && bytesMax > 0) {
                 feed.keep(most, true);
-                onlookers.add(feed);
+                applyListeners.add(feed);
                 open = true;
             }
         }).whenComplete((view, failure) -> {

@@ -78,7 +78,7 @@ public final class Feeds {
     }
 
     /** Called each second. */
-    public void look() {
-        groups.forEach(FeedBackend::look);
+    public void reconcile() {
+        groups.forEach(FeedBackend::reconcile);
     }
 }

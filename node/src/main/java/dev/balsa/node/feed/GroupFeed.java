@@ -5,8 +5,8 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
+import dev.balsa.node.replication.ApplyListener;
 import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.Onlooker;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 
 /** What a group's newest entries have done. Owned by the group's loop. */
-final class GroupFeed extends EffectOutput implements Onlooker {
+final class GroupFeed extends EffectOutput implements ApplyListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFeed.class);
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final int ENTRY_BYTES = 64;
@@ -145,7 +145,7 @@ final class GroupFeed extends EffectOutput implements Onlooker {
 
     /** Gives the entries behind an index, and of that one the changes behind a number. */
     void read(long index, long number, Reader reader) {
-        told();
+        onPublished();
         RespDecoder decoder = new RespDecoder(ANY_SIZE);
         Args command = new Args();
         // Who keeps up is near the end.
@@ -169,7 +169,7 @@ final class GroupFeed extends EffectOutput implements Onlooker {
         }
     }
 
-    private void told() {
+    private void onPublished() {
         Entry newest = entries.peekLast();
         if (newest != null && newest.index == UNKNOWN) {
             newest.index = newest();
@@ -206,7 +206,7 @@ final class GroupFeed extends EffectOutput implements Onlooker {
 
     @Override
     public void entryEnds(Keyspace keyspace) {
-        told();
+        onPublished();
         effects.deaths(keyspace);
         if (text.length() > 0) {
             add(keyspace.logMillis());

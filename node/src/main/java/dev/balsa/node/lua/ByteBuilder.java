@@ -20,7 +20,7 @@ public final class ByteBuilder {
     }
 
     /** Makes room; an error that no script can catch if the budget ends. */
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         long wanted = (long) length + more;
         if (wanted > bytes.length) {
             budget.checkString(wanted);
@@ -32,14 +32,14 @@ public final class ByteBuilder {
 
     public ByteBuilder add(int b) {
         if (length == bytes.length) {
-            room(1);
+            ensureCapacity(1);
         }
         bytes[length++] = (byte) b;
         return this;
     }
 
     public ByteBuilder add(byte[] from, int offset, int count) {
-        room(count);
+        ensureCapacity(count);
         System.arraycopy(from, offset, bytes, length, count);
         length += count;
         return this;
@@ -57,7 +57,7 @@ public final class ByteBuilder {
     /** {@code count} times the same byte. */
     public ByteBuilder fill(int b, int count) {
         if (count > 0) {
-            room(count);
+            ensureCapacity(count);
             Arrays.fill(bytes, length, length + count, (byte) b);
             length += count;
         }

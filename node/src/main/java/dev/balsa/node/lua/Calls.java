@@ -17,7 +17,7 @@ final class Calls {
     private Calls() {}
 
     /** An array for {@code count} arguments: for most functions of Lua the registers of their frame. */
-    static Object[] room(Object callee, int count) {
+    static Object[] argumentArray(Object callee, int count) {
         if (callee instanceof Closure closure && isFrame(closure.proto, count)) {
             return new Object[closure.proto.registers()];
         }

@@ -19,7 +19,7 @@ final class Changes implements AutoCloseable {
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
 
     private final Spool spool;
-    private final Target target;
+    private final MigrationTarget target;
     private final SourceMaster master;
     private final Spread spread;
     private final RespDecoder decoder = new RespDecoder(ANY_SIZE);
@@ -34,7 +34,7 @@ final class Changes implements AutoCloseable {
      * @param at where the target stands in the stream
      * @param master whose stream it is
      */
-    Changes(Spool spool, Target target, Target.Position at, SourceMaster master) throws IOException {
+    Changes(Spool spool, MigrationTarget target, MigrationTarget.Position at, SourceMaster master) throws IOException {
         this.spool = spool;
         this.target = target;
         this.master = master;
@@ -55,7 +55,7 @@ final class Changes implements AutoCloseable {
         }
         int come = spool.read(offset + filled, bytes, filled, WAIT_MILLIS);
         if (come == 0) {
-            target.settle();
+            target.awaitApplied();
         }
         filled += come;
         int at = 0;
@@ -106,10 +106,10 @@ final class Changes implements AutoCloseable {
     /** A master of a cluster says these things of its own slots, and they must not reach those of the others. */
     private void ofCluster(String word, Args command) throws IOException {
         switch (word) {
-            case "FLUSHALL", "FLUSHDB" -> spread.addToAll(offset, database, Target.word(SourceCommands.EMPTY),
-                    Target.word(word), Target.word(master.slots()));
+            case "FLUSHALL", "FLUSHDB" -> spread.addToAll(offset, database, MigrationTarget.word(SourceCommands.EMPTY),
+                    MigrationTarget.word(word), MigrationTarget.word(master.slots()));
             case "FUNCTION" -> {
-                if (master.tellsFunctions()) {
+                if (master.suppliesFunctions()) {
                     spread.add(offset, database, command);
                 } else {
                     spread.add(offset, database);

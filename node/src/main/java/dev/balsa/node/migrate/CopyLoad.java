@@ -47,7 +47,7 @@ final class CopyLoad implements AutoCloseable {
     /** @throws UserError if it cannot be loaded into so many databases */
     void check(int databases) throws IOException {
         try {
-            DumpSlices.read(file, new Told(), view -> {
+            DumpSlices.read(file, new CopyListener(), view -> {
                 for (int i = 0; i < view.databases(); i++) {
                     all += view.size(i);
                     highestDatabase = view.size(i) > 0 ? Math.max(highestDatabase, i) : highestDatabase;
@@ -70,15 +70,15 @@ final class CopyLoad implements AutoCloseable {
      * @param from the place that the target has reached
      * @return the place behind the last command, which is that of the target now
      */
-    long run(Target target, String id, long from) throws IOException {
+    long run(MigrationTarget target, String id, long from) throws IOException {
         place = from;
         progress = new Progress();
         try (Spread spread = new Spread(target, id, from)) {
-            DumpSlices.read(file, RedisData.Hearer.NONE, view -> take(view, spread));
+            DumpSlices.read(file, RedisData.Listener.NONE, view -> take(view, spread));
             // A replica's stream goes on in this database, and does not begin with a SELECT.
             spread.add(++place, selected);
             spread.send();
-            target.settle();
+            target.awaitApplied();
         }
         out.accept("copy       all " + all + " keys are there");
         return place;
@@ -110,7 +110,7 @@ final class CopyLoad implements AutoCloseable {
     private void take(int database, EntryView entry, Spread spread) throws IOException {
         byte[] key = new byte[entry.keyLength()];
         MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
-        byte[] deadline = word(Long.toString(entry.deadlineMillis()));
+        byte[] deadline = word(Long.toString(entry.expireAtMillis()));
         if (KeyPieces.isSmall(entry)) {
             add(spread, database, key, word("RESTORE"), key, deadline, DumpPayload.dump(entry), word("ABSTTL"),
                     word("REPLACE"));
@@ -121,7 +121,7 @@ final class CopyLoad implements AutoCloseable {
                 add(spread, database, key, command);
             }
         });
-        if (entry.deadlineMillis() != 0) {
+        if (entry.expireAtMillis() != 0) {
             add(spread, database, key, word("PEXPIREAT"), key, deadline);
         }
     }
@@ -134,7 +134,7 @@ final class CopyLoad implements AutoCloseable {
     }
 
     private static byte[] word(String text) {
-        return Target.word(text);
+        return MigrationTarget.word(text);
     }
 
     @Override
@@ -143,7 +143,7 @@ final class CopyLoad implements AutoCloseable {
     }
 
     /** Hears what the copy says beside its keys. */
-    private final class Told implements RedisData.Hearer {
+    private final class CopyListener implements RedisData.Listener {
         @Override
         public void field(String name, byte[] value) {
             if (name.equals("repl-stream-db")) {

@@ -1,9 +1,9 @@
 package dev.balsa.node.migrate;
 
-import static dev.balsa.node.migrate.Target.word;
+import static dev.balsa.node.migrate.MigrationTarget.word;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupTarget implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final int IN_FLIGHT_MAX = 8;
     private static final int PAUSE_MILLIS = 300;
     private static final Set<String> PASSING =
             Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY", "NOMASTERLINK");
     private final String address;
     private final String key;
-    private final Access access;
+    private final ConnectOptions access;
     private final Predicate<String> mine;
     private @Nullable RespClient client;
     private boolean reached;
@@ -43,7 +43,7 @@ final class GroupTarget implements AutoCloseable {
      * @param key one of the group's
      * @param mine whether a stream of this name is meant by {@link #where}
      */
-    GroupTarget(String address, Access access, String key, Predicate<String> mine) {
+    GroupTarget(String address, ConnectOptions access, String key, Predicate<String> mine) {
         this.mine = mine;
         this.address = address;
         this.access = access;
@@ -51,19 +51,20 @@ final class GroupTarget implements AutoCloseable {
     }
 
     /** All that it follows, nothing as one without an id. */
-    List<Target.Position> streams() throws IOException {
+    List<MigrationTarget.Position> streams() throws IOException {
         return follow("WHERE");
     }
 
     /** Where it stands in the stream that is meant. If it follows others, that is worth no more than a part. */
-    Target.Position where() throws IOException {
-        List<Target.Position> all = streams();
-        return all.stream().filter(at -> at.id().isEmpty() || at.id().startsWith(Target.PART) || mine.test(at.id()))
-                .findFirst().orElse(new Target.Position(Target.PART, 0, 0));
+    MigrationTarget.Position where() throws IOException {
+        List<MigrationTarget.Position> all = streams();
+        return all.stream()
+                .filter(at -> at.id().isEmpty() || at.id().startsWith(MigrationTarget.PART) || mine.test(at.id()))
+                .findFirst().orElse(new MigrationTarget.Position(MigrationTarget.PART, 0, 0));
     }
 
     /** Empties it and follows {@code id} from 0 on. */
-    Target.Position begin(String id) throws IOException {
+    MigrationTarget.Position begin(String id) throws IOException {
         String before = streams().getFirst().id();
         return follow("BEGIN", before.isEmpty() ? "-" : before, id).getFirst();
     }
@@ -76,20 +77,20 @@ final class GroupTarget implements AutoCloseable {
     }
 
     /** Clients may write from now on. */
-    Target.Position end(String id) throws IOException {
+    MigrationTarget.Position end(String id) throws IOException {
         return follow("END", id).getFirst();
     }
 
-    private List<Target.Position> follow(String... words) throws IOException {
+    private List<MigrationTarget.Position> follow(String... words) throws IOException {
         String[] all = new String[words.length + 3];
         all[0] = "BALSA";
         all[1] = "FOLLOW";
         all[2] = key;
         System.arraycopy(words, 0, all, 3, words.length);
         List<RespReply> parts = ((RespReply.Array) ask(all)).items();
-        List<Target.Position> streams = new ArrayList<>();
+        List<MigrationTarget.Position> streams = new ArrayList<>();
         for (int i = 0; i < parts.size(); i += 3) {
-            streams.add(new Target.Position(((RespReply.Bulk) parts.get(i)).text(),
+            streams.add(new MigrationTarget.Position(((RespReply.Bulk) parts.get(i)).text(),
                     ((RespReply.Int) parts.get(i + 1)).value(), (int) ((RespReply.Int) parts.get(i + 2)).value()));
         }
         return streams;
@@ -107,7 +108,7 @@ final class GroupTarget implements AutoCloseable {
             words[i + 5] = changes.get(i);
         }
         if (unanswered.size() == IN_FLIGHT_MAX) {
-            until(this::hear);
+            until(this::readReply);
         }
         unanswered.add(words);
         until(() -> {
@@ -120,13 +121,13 @@ final class GroupTarget implements AutoCloseable {
     }
 
     /** Returns when it has taken all changes. */
-    void settle() throws IOException {
+    void awaitApplied() throws IOException {
         while (!unanswered.isEmpty()) {
-            until(this::hear);
+            until(this::readReply);
         }
     }
 
-    private void hear() throws IOException {
+    private void readReply() throws IOException {
         if (!unanswered.isEmpty()) {
             good(client().receive());
             unanswered.remove();
@@ -149,7 +150,7 @@ final class GroupTarget implements AutoCloseable {
 
     /** Has it run commands, which may happen twice; their replies are no errors. */
     List<RespReply> all(List<byte[][]> commands) throws IOException {
-        settle();
+        awaitApplied();
         List<RespReply> replies = new ArrayList<>();
         until(() -> {
             replies.clear();
@@ -165,7 +166,7 @@ final class GroupTarget implements AutoCloseable {
     }
 
     private RespReply ask(byte[]... words) throws IOException {
-        settle();
+        awaitApplied();
         RespReply[] reply = new RespReply[1];
         until(() -> {
             RespClient open = client();
@@ -192,7 +193,7 @@ final class GroupTarget implements AutoCloseable {
                 if (!reached) {
                     throw e;
                 }
-                if (System.nanoTime() - since > PATIENCE_NANOS) {
+                if (System.nanoTime() - since > TIMEOUT_NANOS) {
                     throw new UserError(address + ": " + e.getMessage());
                 }
                 pause();
@@ -208,7 +209,7 @@ final class GroupTarget implements AutoCloseable {
         if (line.contains("does not follow that")) {
             unanswered.clear();
             sent = 0;
-            throw new Target.LeftException();
+            throw new MigrationTarget.LeftException();
         }
         if (!PASSING.contains(line.split(" ", 2)[0])) {
             throw new UserError(address + " says: " + line);

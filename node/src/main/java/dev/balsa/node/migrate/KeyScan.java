@@ -55,7 +55,7 @@ final class KeyScan {
     /** Sends a command for each key, and returns the replies. @throws UserError if one is an error */
     static List<RespReply> each(SourceAddress source, RespClient client, String command, List<byte[]> keys)
             throws IOException {
-        client.send(keys.stream().map(key -> new byte[][] {Target.word(command), key}).toList());
+        client.send(keys.stream().map(key -> new byte[][] {MigrationTarget.word(command), key}).toList());
         List<RespReply> replies = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             replies.add(source.receive(client));
@@ -65,7 +65,7 @@ final class KeyScan {
 
     /** Whether the server knows a command with a key, and allows it. */
     static boolean allows(RespClient client, String command, byte[] key) throws IOException {
-        client.send(Target.word(command), key);
+        client.send(MigrationTarget.word(command), key);
         return !(client.receive() instanceof RespReply.Error);
     }
 

@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +33,13 @@ public final class Migration {
     private static final int FAILED_COPIES_MAX = 5;
 
     private final SourceAddress source;
-    private final Access access;
-    private final Target target;
+    private final ConnectOptions access;
+    private final MigrationTarget target;
     private final Path directory;
     private final boolean replace;
     private final Consumer<String> out;
     /** By the slots of the masters whose changes they take. */
-    private final Map<String, Taker> takers = new LinkedHashMap<>();
+    private final Map<String, StreamApplier> takers = new LinkedHashMap<>();
     private long toldNanos;
     private boolean reached;
     private boolean follows;
@@ -51,7 +51,8 @@ public final class Migration {
      * @param replace whether keys of the target may go
      * @param out takes lines for people
      */
-    public Migration(SourceAddress source, Access access, Target target, Path directory, boolean replace,
+    public Migration(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
+            boolean replace,
             Consumer<String> out) {
         this.source = source;
         this.access = access;
@@ -68,7 +69,7 @@ public final class Migration {
             long pauseMillis = AGAIN_MILLIS;
             while (true) {
                 try {
-                    look(masters);
+                    reconcile(masters);
                     pauseMillis = AGAIN_MILLIS;
                 } catch (IOException e) {
                     if (!reached) {
@@ -84,7 +85,7 @@ public final class Migration {
                 }
                 Thread.sleep(pauseMillis);
             }
-        } catch (Target.LeftException e) {
+        } catch (MigrationTarget.LeftException e) {
             out.accept("done       " + target + " follows " + source + " no longer");
         } catch (SourceMasters.SlotsMovedException e) {
             stop();
@@ -109,7 +110,7 @@ public final class Migration {
     }
 
     /** Follows every master that is not followed yet, or no more. */
-    private void look(SourceMasters all) throws IOException, InterruptedException {
+    private void reconcile(SourceMasters all) throws IOException, InterruptedException {
         List<SourceMaster> masters = all.ask();
         if (!takers.isEmpty() && !masters.stream().map(SourceMaster::slots).toList().containsAll(takers.keySet())) {
             throw new SourceMasters.SlotsMovedException();
@@ -117,7 +118,7 @@ public final class Migration {
         IOException broken = null;
         for (SourceMaster master : masters) {
             try {
-                Taker taker = takers.get(master.slots());
+                StreamApplier taker = takers.get(master.slots());
                 SourceStream copy = taker != null && isAtIt(master, taker) ? null : follow(master);
                 if (copy != null) {
                     copy(all, masters, master, copy);
@@ -131,11 +132,12 @@ public final class Migration {
         if (broken != null) {
             throw broken;
         }
-        tell("following  " + takers.values().stream().mapToLong(Taker::bytesBehind).sum() + " bytes behind, at "
+        report("following  " + takers.values().stream().mapToLong(StreamApplier::bytesBehind).sum()
+                + " bytes behind, at "
                 + String.join(" ", takers.values().stream().map(taker -> "" + taker.offset()).toList()));
     }
 
-    private boolean isAtIt(SourceMaster master, Taker taker) throws IOException {
+    private boolean isAtIt(SourceMaster master, StreamApplier taker) throws IOException {
         try {
             taker.check();
             return true;
@@ -148,14 +150,14 @@ public final class Migration {
 
     /** Goes on where the target stands. If that cannot be, returns what begins with a copy. */
     private @Nullable SourceStream follow(SourceMaster master) throws IOException {
-        Target.Position at;
+        MigrationTarget.Position at;
         SourceStream stream;
-        try (Target mine = target.of(master)) {
+        try (MigrationTarget mine = target.of(master)) {
             at = mine.where();
             if (follows && at.id().isEmpty()) {
-                throw new Target.LeftException();
+                throw new MigrationTarget.LeftException();
             }
-            boolean known = !at.id().isEmpty() && !at.id().startsWith(Target.PART);
+            boolean known = !at.id().isEmpty() && !at.id().startsWith(MigrationTarget.PART);
             stream = new SourceStream(master.address(), access, known ? SourceMaster.id(at.id()) : "", at.offset());
         }
         reached = true;
@@ -169,16 +171,16 @@ public final class Migration {
         return null;
     }
 
-    private void take(SourceMaster master, SourceStream stream, Target.Position at) throws IOException {
-        Target mine = target.of(master);
+    private void take(SourceMaster master, SourceStream stream, MigrationTarget.Position at) throws IOException {
+        MigrationTarget mine = target.of(master);
         try {
             // After a failover of the source the stream has another name.
             String name = master.name(stream.answer().id());
             if (!name.equals(at.id())) {
                 mine.rename(at.id(), name);
             }
-            takers.put(master.slots(), new Taker(master, stream, mine,
-                    new Target.Position(name, at.offset(), at.database())));
+            takers.put(master.slots(), new StreamApplier(master, stream, mine,
+                    new MigrationTarget.Position(name, at.offset(), at.database())));
             follows = true;
         } catch (IOException | RuntimeException e) {
             stream.close();
@@ -197,7 +199,7 @@ public final class Migration {
         boolean followed = false;
         failedCopies++;
         try {
-            all.checkSettled(masters);
+            all.requireStableSlots(masters);
             for (SourceMaster master : masters) {
                 SourceStream one = streams.get(master);
                 if (one == null) {
@@ -205,16 +207,16 @@ public final class Migration {
                     streams.put(master, one);
                 }
                 Path file = Files.createTempFile(directory, "copy-", ".rdb");
-                loads.add(new CopyLoad(file, master.tellsFunctions(), out));
+                loads.add(new CopyLoad(file, master.suppliesFunctions(), out));
                 out.accept("copy       begins; " + master.address() + " writes it");
                 SourceLink link = one.link();
                 Progress progress = new Progress();
-                link.copy(file, bytes -> tell("copy       " + progress.of(bytes, link.copyBytes(), "bytes")));
+                link.copy(file, bytes -> report("copy       " + progress.of(bytes, link.copyBytes(), "bytes")));
                 one.read(directory);
             }
             load(loads, streams);
             for (Map.Entry<SourceMaster, SourceStream> one : streams.entrySet()) {
-                try (Target mine = target.of(one.getKey())) {
+                try (MigrationTarget mine = target.of(one.getKey())) {
                     take(one.getKey(), one.getValue(), mine.where());
                 }
             }
@@ -235,7 +237,7 @@ public final class Migration {
         for (CopyLoad copy : copies) {
             copy.check(databases);
         }
-        String id = Target.PART + UUID.randomUUID();
+        String id = MigrationTarget.PART + UUID.randomUUID();
         target.begin(id);
         long place = 0;
         for (CopyLoad copy : copies) {
@@ -247,11 +249,11 @@ public final class Migration {
     }
 
     private void stop() {
-        takers.values().forEach(Taker::close);
+        takers.values().forEach(StreamApplier::close);
         takers.clear();
     }
 
-    private void tell(String line) {
+    private void report(String line) {
         if (System.nanoTime() - toldNanos > TOLD_NANOS) {
             toldNanos = System.nanoTime();
             out.accept(line);

@@ -25,12 +25,12 @@ final class OldForms {
         return switch (name) {
             case "EXPIRE", "PEXPIRE" -> {
                 List<byte[]> words = RequestBytes.words(command);
-                words.set(0, Target.word("PEXPIREAT"));
-                words.set(2, moment(command, 2, name.equals("EXPIRE") ? SECOND : 1, came));
+                words.set(0, MigrationTarget.word("PEXPIREAT"));
+                words.set(2, absoluteTime(command, 2, name.equals("EXPIRE") ? SECOND : 1, came));
                 yield args(words);
             }
-            case "SETEX", "PSETEX" -> Args.of(Target.word("SET"), command.copy(1), command.copy(3),
-                    Target.word("PXAT"), moment(command, 2, name.equals("SETEX") ? SECOND : 1, came));
+            case "SETEX", "PSETEX" -> Args.of(MigrationTarget.word("SET"), command.copy(1), command.copy(3),
+                    MigrationTarget.word("PXAT"), absoluteTime(command, 2, name.equals("SETEX") ? SECOND : 1, came));
             case "SET" -> option(command, 3, came);
             case "GETEX" -> option(command, 2, came);
             case "RESTORE" -> restore(command, came);
@@ -38,8 +38,8 @@ final class OldForms {
         };
     }
 
-    private static byte[] moment(Args command, int word, long unit, LongSupplier came) {
-        return Target.word(Long.toString(came.getAsLong() + Long.parseLong(command.text(word)) * unit));
+    private static byte[] absoluteTime(Args command, int word, long unit, LongSupplier came) {
+        return MigrationTarget.word(Long.toString(came.getAsLong() + Long.parseLong(command.text(word)) * unit));
     }
 
     private static Args args(List<byte[]> words) {
@@ -51,8 +51,8 @@ final class OldForms {
         for (int i = from; i + 1 < command.count(); i++) {
             if (command.is(i, "EX") || command.is(i, "PX")) {
                 List<byte[]> words = RequestBytes.words(command);
-                words.set(i, Target.word("PXAT"));
-                words.set(i + 1, moment(command, i + 1, command.is(i, "EX") ? SECOND : 1, came));
+                words.set(i, MigrationTarget.word("PXAT"));
+                words.set(i + 1, absoluteTime(command, i + 1, command.is(i, "EX") ? SECOND : 1, came));
                 return args(words);
             }
         }
@@ -68,8 +68,8 @@ final class OldForms {
         }
         List<byte[]> words = RequestBytes.words(command);
         if (!command.text(2).equals("0")) {
-            words.set(2, moment(command, 2, 1, came));
-            words.add(Target.word("ABSTTL"));
+            words.set(2, absoluteTime(command, 2, 1, came));
+            words.add(MigrationTarget.word("ABSTTL"));
         }
         return args(words);
     }

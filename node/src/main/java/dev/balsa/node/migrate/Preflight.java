@@ -1,9 +1,9 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.takeover.KeyDigest;
@@ -23,13 +23,13 @@ public final class Preflight {
     private static final byte[] SCRATCH_KEY = {'k'};
 
     private final SourceAddress source;
-    private final Access access;
-    private final Target target;
+    private final ConnectOptions access;
+    private final MigrationTarget target;
     private final Consumer<String> out;
     private final Set<String> types = new TreeSet<>();
     private long keys;
 
-    public Preflight(SourceAddress source, Access access, Target target, Consumer<String> out) {
+    public Preflight(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
         this.source = source;
         this.access = access;
         this.target = target;
@@ -50,7 +50,7 @@ public final class Preflight {
             for (SourceMaster master : all) {
                 try (RespClient client = master.address().open(access, TIMEOUT_MILLIS)) {
                     // Redis 6 would answer the probe with a full copy.
-                    if (!byScan && masters.saysMoments()) {
+                    if (!byScan && masters.sendsAbsoluteTimes()) {
                         checkReplication(master.address(), client);
                     }
                     if (byScan || mayScan(client)) {
@@ -71,9 +71,9 @@ public final class Preflight {
             out.accept("check      " + server + " is older than 6.2, and has not been tested as a source");
         }
         if (server.matches("(redis (8[.]([2-9]|[1-9][0-9])|9|[1-9][0-9])|valkey (9|[1-9][0-9]))[.].*")
-                && target.isBelowLevel(NodeLevel.REDIS_8)) {
-            throw new UserError(server + " needs cluster level " + NodeLevel.REDIS_8 + " at " + target
-                    + ": run 'balsa cluster level " + NodeLevel.REDIS_8 + "'");
+                && target.isBelowLevel(ClusterVersion.REDIS_8)) {
+            throw new UserError(server + " needs cluster level " + ClusterVersion.REDIS_8 + " at " + target
+                    + ": run 'balsa cluster level " + ClusterVersion.REDIS_8 + "'");
         }
     }
 
@@ -148,8 +148,9 @@ public final class Preflight {
 
     private static void checkFunctions(byte[] payload, Keyspace scratch) {
         if (payload.length > 0) {
-            String error = Crossing.run(scratch, Args.of(Target.word("FUNCTION"), Target.word("RESTORE"), payload,
-                    Target.word("FLUSH")));
+            String error = CrossGroupRewrite.run(scratch,
+                    Args.of(MigrationTarget.word("FUNCTION"), MigrationTarget.word("RESTORE"), payload,
+                    MigrationTarget.word("FLUSH")));
             if (!error.isEmpty()) {
                 throw new UserError("the functions of the source cannot be loaded: " + error + ". Nothing has changed");
             }

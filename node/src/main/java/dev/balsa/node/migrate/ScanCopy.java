@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.resp.RespReply;
@@ -30,8 +30,8 @@ public final class ScanCopy {
     private static final int REPORTED_KEYS = 100_000;
 
     private final SourceAddress source;
-    private final Access access;
-    private final Target target;
+    private final ConnectOptions access;
+    private final MigrationTarget target;
     private final boolean replace;
     private final Consumer<String> out;
     private final SeenKeys seen = new SeenKeys();
@@ -40,7 +40,8 @@ public final class ScanCopy {
     private byte[] functions = {};
 
     /** @param replace whether keys of the target may go */
-    public ScanCopy(SourceAddress source, Access access, Target target, boolean replace, Consumer<String> out) {
+    public ScanCopy(SourceAddress source, ConnectOptions access, MigrationTarget target, boolean replace,
+            Consumer<String> out) {
         this.source = source;
         this.access = access;
         this.target = target;

@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
     }
 
     /** Connects and logs in. A refusal names the source, because the target has credentials, too. */
-    RespClient open(Access access, int timeoutMillis) throws IOException {
+    RespClient open(ConnectOptions access, int timeoutMillis) throws IOException {
         try {
             return RespClient.open(toString(), access, timeoutMillis);
         } catch (UserError e) {

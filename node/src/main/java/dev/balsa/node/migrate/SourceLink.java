@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -45,7 +45,7 @@ public final class SourceLink implements AutoCloseable {
      */
     public record Answer(boolean copy, String id, long offset) {}
 
-    public SourceLink(SourceAddress address, Access access) throws IOException {
+    public SourceLink(SourceAddress address, ConnectOptions access) throws IOException {
         this.address = address;
         Socket plain = new Socket();
         try {
@@ -97,7 +97,7 @@ public final class SourceLink implements AutoCloseable {
     }
 
     /** Tells it something that it has to know. */
-    public void tell(String... words) throws IOException {
+    public void configure(String... words) throws IOException {
         good(ask(words));
     }
 

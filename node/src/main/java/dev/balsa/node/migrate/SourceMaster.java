@@ -38,7 +38,7 @@ record SourceMaster(SourceAddress address, String slots) {
     }
 
     /** Functions are the same on all masters of a cluster, so they come from one. */
-    boolean tellsFunctions() {
+    boolean suppliesFunctions() {
         BitSet own = slots.isEmpty() ? new BitSet() : Slots.parse(slots);
         return slots.isEmpty() || own.get(0);
     }

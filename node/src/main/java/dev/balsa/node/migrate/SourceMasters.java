@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -20,7 +20,7 @@ final class SourceMasters implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private final SourceAddress given;
-    private final Access access;
+    private final ConnectOptions access;
     /** All its nodes: any of them can be asked, also when the first one is gone. */
     private final SequencedSet<SourceAddress> nodes = new LinkedHashSet<>();
     private @Nullable RespClient client;
@@ -29,7 +29,7 @@ final class SourceMasters implements AutoCloseable {
     private String server = "";
 
     /** @param given any of its nodes */
-    SourceMasters(SourceAddress given, Access access) {
+    SourceMasters(SourceAddress given, ConnectOptions access) {
         this.given = given;
         this.access = access;
         asked = given;
@@ -89,7 +89,7 @@ final class SourceMasters implements AutoCloseable {
     }
 
     /** Whether its replicas hear until when keys live. Before version 7 it was how long, so nobody knows exactly. */
-    boolean saysMoments() {
+    boolean sendsAbsoluteTimes() {
         return !server.matches("redis [1-6][.].*");
     }
 
@@ -140,7 +140,7 @@ final class SourceMasters implements AutoCloseable {
     }
 
     /** @throws UserError if slots are on their way: each master knows of its own */
-    void checkSettled(List<SourceMaster> masters) throws IOException {
+    void requireStableSlots(List<SourceMaster> masters) throws IOException {
         for (SourceMaster master : masters) {
             if (!master.isAlone()) {
                 try (RespClient one = master.address().open(access, TIMEOUT_MILLIS)) {

@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -19,7 +19,7 @@ final class SourceStream implements AutoCloseable {
     private @Nullable Thread speaker;
 
     /** @param id of the stream; empty: everything is wanted */
-    SourceStream(SourceAddress master, Access access, String id, long offset) throws IOException {
+    SourceStream(SourceAddress master, ConnectOptions access, String id, long offset) throws IOException {
         link = new SourceLink(master, access);
         try {
             answer = link.follow(id, offset);

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 
 /** Has each group of the target take the commands that concern its keys. Used by one thread. */
 final class Spread implements AutoCloseable {
-    private final List<Target.Group> groups;
-    private final List<Batch> batches = new ArrayList<>();
-    private final Crossing crossing;
+    private final List<MigrationTarget.Group> groups;
+    private final List<ChangeBatch> batches = new ArrayList<>();
+    private final CrossGroupRewrite crossing;
     private final List<Integer> keys = new ArrayList<>();
     private final byte[] groupOf = new byte[Slots.COUNT];
     /** Where each group stood in the beginning. */
@@ -26,16 +26,16 @@ final class Spread implements AutoCloseable {
     private int database;
 
     /** @param offset of what is followed, where the last group stands */
-    Spread(Target target, String id, long offset) throws IOException {
+    Spread(MigrationTarget target, String id, long offset) throws IOException {
         groups = target.groups();
         had = new long[groups.size()];
         for (int i = 0; i < groups.size(); i++) {
             byte number = (byte) i;
             groups.get(i).slots().stream().forEach(slot -> groupOf[slot] = number);
-            batches.add(new Batch(groups.get(i).target(), id, offset));
+            batches.add(new ChangeBatch(groups.get(i).target(), id, offset));
             had[i] = groups.size() == 1 ? offset : groups.get(i).target().where().offset();
         }
-        crossing = new Crossing();
+        crossing = new CrossGroupRewrite();
     }
 
     /** Nothing but the place and the database change. */
@@ -90,7 +90,7 @@ final class Spread implements AutoCloseable {
     private void split(long newEnd, int newDatabase, Args command, String name, int words) {
         add(newEnd, newDatabase);
         for (int group = 0; group < batches.size(); group++) {
-            List<byte[]> part = new ArrayList<>(List.of(Target.word(name)));
+            List<byte[]> part = new ArrayList<>(List.of(MigrationTarget.word(name)));
             for (int key : keys) {
                 for (int i = 0; i < words && group(command, key) == group; i++) {
                     part.add(command.copy(key + i));
@@ -108,7 +108,8 @@ final class Spread implements AutoCloseable {
         List<byte[]> options = IntStream.range(keys.getLast() + 2, command.count())
                 .filter(i -> !command.is(i, "NX") && !command.is(i, "XX")).mapToObj(command::copy).toList();
         keys.stream().collect(Collectors.groupingBy(key -> group(command, key))).forEach((group, own) -> {
-            List<byte[]> part = new ArrayList<>(List.of(Target.word("MSETEX"), Target.word("" + own.size())));
+            List<byte[]> part =
+                    new ArrayList<>(List.of(MigrationTarget.word("MSETEX"), MigrationTarget.word("" + own.size())));
             own.forEach(key -> part.addAll(List.of(command.copy(key), command.copy(key + 1))));
             part.addAll(options);
             batches.get(group).add(end, database, part.toArray(byte[][]::new));
@@ -121,31 +122,31 @@ final class Spread implements AutoCloseable {
      */
     private void cross(long newEnd, int newDatabase, Args command) throws IOException {
         send();
-        List<Crossing.Value> values = new ArrayList<>();
+        List<CrossGroupRewrite.Value> values = new ArrayList<>();
         boolean done = false;
         for (int key : keys) {
             byte[] name = command.copy(key);
             int group = group(command, key);
             done |= had[group] >= newEnd;
-            values.add(new Crossing.Value(name, groups.get(group).target().value(newDatabase, name)));
+            values.add(new CrossGroupRewrite.Value(name, groups.get(group).target().value(newDatabase, name)));
         }
-        for (Crossing.Change change : crossing.run(newDatabase, command, values, done).reversed()) {
+        for (CrossGroupRewrite.Change change : crossing.run(newDatabase, command, values, done).reversed()) {
             int group = groupOf[Slots.slot(change.key(), 0, change.key().length)];
             batches.get(group).add(newEnd - 1, change.database(), change.command());
             batches.get(group).reach(newEnd, newDatabase);
             batches.get(group).send();
-            groups.get(group).target().settle();
+            groups.get(group).target().awaitApplied();
         }
         add(newEnd, newDatabase);
     }
 
     boolean isLarge() {
-        return batches.stream().anyMatch(Batch::isLarge);
+        return batches.stream().anyMatch(ChangeBatch::isLarge);
     }
 
     /** Has the target take them, soon. */
     void send() throws IOException {
-        for (Batch batch : batches) {
+        for (ChangeBatch batch : batches) {
             batch.reach(end, database);
             batch.send();
         }

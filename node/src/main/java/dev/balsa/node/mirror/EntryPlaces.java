@@ -48,7 +48,7 @@ final class EntryPlaces {
     }
 
     /** The newest entry that was added has at most this index. */
-    void told(Object writer, long index) {
+    void assignIndex(Object writer, long index) {
         Place place = newest.remove(writer);
         if (place != null) {
             place.index = index;

@@ -7,9 +7,9 @@ import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SlotStates;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
-import dev.balsa.node.replication.GroupOnlookers;
+import dev.balsa.node.replication.ApplyListener;
+import dev.balsa.node.replication.ApplyListeners;
 import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.Onlooker;
 import dev.balsa.node.takeover.SlotsArrived;
 import dev.balsa.node.takeover.SlotsEmptied;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings what a group's entries do into the stream. Owned by the group's loop. */
-final class GroupEffects extends EffectOutput implements Onlooker {
+final class GroupEffects extends EffectOutput implements ApplyListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEffects.class);
 
     private static final long PAYLOAD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     private final HostedGroup group;
-    private final GroupOnlookers onlookers;
-    private final EffectStream stream;
+    private final ApplyListeners applyListeners;
+    private final ReplicationBacklog stream;
     private final BooleanSupplier onlyGroup;
     private final boolean first;
     private final RespWriter text = new RespWriter(16 << 10);
@@ -43,7 +43,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     private boolean untold;
     /** Why the current entry ends the replication to Redis servers; null if it does not. */
     private @Nullable String redisCut;
-    private @Nullable Handover handover;
+    private @Nullable OwnershipTransfer ownershipTransfer;
     private int slotsVersion;
     /** The slots that the group served, and the attempts that it had completed, at {@link #slotsVersion}. */
     private BitSet served = new BitSet();
@@ -55,9 +55,9 @@ final class GroupEffects extends EffectOutput implements Onlooker {
      * @param onlyGroup whether there is no other group on this node
      * @param first whether this one tells of what all groups have, functions
      */
-    GroupEffects(HostedGroup group, EffectStream stream, BooleanSupplier onlyGroup, boolean first) {
+    GroupEffects(HostedGroup group, ReplicationBacklog stream, BooleanSupplier onlyGroup, boolean first) {
         this.group = group;
-        this.onlookers = group.slots().onlookers();
+        this.applyListeners = group.slots().applyListeners();
         this.stream = stream;
         this.onlyGroup = onlyGroup;
         this.first = first;
@@ -85,14 +85,14 @@ final class GroupEffects extends EffectOutput implements Onlooker {
     private void attach() {
         noteFence();
         stream.begin(this, group.slots().runner().appliedIndex());
-        onlookers.add(this);
+        applyListeners.add(this);
     }
 
     /** Starts from the group's current state, whose migrations are over as far as the stream is concerned. */
     private void noteFence() {
         SlotStates states = group.slots().keyspace().slots();
         noteSlots(states);
-        send(new Handover(id(), states.lastFenced(), Map.of()));
+        send(new OwnershipTransfer(id(), states.lastFenced(), Map.of()));
         forgetDatabase();
     }
 
@@ -119,7 +119,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
         return group.newestMap().thenApplyAsync(map -> {
             newestMap = map;
             long last = group.slots().runner().appliedIndex();
-            stream.told(this, last);
+            stream.assignIndex(this, last);
             return last;
         }, group.slots().loop());
     }
@@ -137,7 +137,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     /** Nobody needs it any more. Any thread. */
     void end() {
-        group.slots().loop().execute(() -> onlookers.remove(this));
+        group.slots().loop().execute(() -> applyListeners.remove(this));
     }
 
     @Override
@@ -147,7 +147,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     /** With several groups a follower would lose the keys of the others with a FLUSHALL of one. */
     @Override
-    protected boolean takes(Command command) {
+    protected boolean accepts(Command command) {
         String name = command.spec().name();
         if (isAlone()) {
             return true;
@@ -175,7 +175,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     @Override
     public void run(Command command, Call call) {
-        noteHandover(call.keyspace());
+        noteOwnershipTransfer(call.keyspace());
         String name = command.spec().name();
         if (!name.equals("flushall") && !name.equals("flushdb") || isAlone()) {
             effects.run(command, call);
@@ -221,23 +221,23 @@ final class GroupEffects extends EffectOutput implements Onlooker {
 
     @Override
     public void entryEnds(Keyspace keyspace) {
-        noteHandover(keyspace);
+        noteOwnershipTransfer(keyspace);
         effects.deaths(keyspace);
-        send(handover);
+        send(ownershipTransfer);
     }
 
     /** Comes before the next effect, so that no write to a slot precedes the marker of its arrival. */
-    private void noteHandover(Keyspace keyspace) {
+    private void noteOwnershipTransfer(Keyspace keyspace) {
         SlotStates states = keyspace.slots();
         if (states.version() == slotsVersion) {
             return;
         }
         Map<Integer, Long> awaited = states.owned();
         awaited.entrySet().removeAll(owned.entrySet());
-        if (handover != null) {
-            handover.awaited().forEach(awaited::putIfAbsent);
+        if (ownershipTransfer != null) {
+            ownershipTransfer.awaited().forEach(awaited::putIfAbsent);
         }
-        handover = new Handover(id(), states.lastFenced(), awaited);
+        ownershipTransfer = new OwnershipTransfer(id(), states.lastFenced(), awaited);
         BitSet arrived = states.held();
         arrived.andNot(served);
         noteSlots(states);
@@ -254,7 +254,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
         noteFence();
     }
 
-    private void send(@Nullable Handover part) {
+    private void send(@Nullable OwnershipTransfer part) {
         if (effects.takeTorn() || untold) {
             untold = false;
             text.reset();
@@ -267,7 +267,7 @@ final class GroupEffects extends EffectOutput implements Onlooker {
             forgetDatabase();
         }
         text.reset();
-        handover = null;
+        ownershipTransfer = null;
         if (redisCut != null) {
             stream.cutRedisFollowers(redisCut);
             redisCut = null;

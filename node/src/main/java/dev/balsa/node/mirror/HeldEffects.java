@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The effects of one group that are not in the stream yet, because the group is paused or an entry waits for a
- * {@link Handover}. An entry's index becomes known with the next entry. Guarded by the stream's lock.
+ * {@link OwnershipTransfer}. An entry's index becomes known with the next entry. Guarded by the stream's lock.
  */
 final class HeldEffects {
     private static final long UNKNOWN = Long.MAX_VALUE;
@@ -19,13 +19,13 @@ final class HeldEffects {
     /** The effects of one log entry. */
     static final class Entry {
         private final byte[] effects;
-        private final @Nullable Handover handover;
+        private final @Nullable OwnershipTransfer ownershipTransfer;
         private boolean paused;
         private long index = UNKNOWN;
 
-        private Entry(byte[] effects, @Nullable Handover handover, boolean paused) {
+        private Entry(byte[] effects, @Nullable OwnershipTransfer ownershipTransfer, boolean paused) {
             this.effects = effects;
-            this.handover = handover;
+            this.ownershipTransfer = ownershipTransfer;
             this.paused = paused;
         }
 
@@ -33,8 +33,8 @@ final class HeldEffects {
             return effects;
         }
 
-        @Nullable Handover handover() {
-            return handover;
+        @Nullable OwnershipTransfer ownershipTransfer() {
+            return ownershipTransfer;
         }
 
         /** {@link Long#MAX_VALUE}: it is not known yet. */
@@ -44,16 +44,16 @@ final class HeldEffects {
     }
 
     /** @param before index of the entry before this one */
-    void add(RespWriter effects, long before, @Nullable Handover handover) {
-        told(before);
-        if (effects.length() > 0 || handover != null) {
-            entries.add(new Entry(effects.copy(), handover, paused));
+    void add(RespWriter effects, long before, @Nullable OwnershipTransfer ownershipTransfer) {
+        assignIndex(before);
+        if (effects.length() > 0 || ownershipTransfer != null) {
+            entries.add(new Entry(effects.copy(), ownershipTransfer, paused));
             bytes += effects.length();
         }
     }
 
     /** The newest entry that was added has at most this index. */
-    void told(long index) {
+    void assignIndex(long index) {
         Entry newest = entries.peekLast();
         if (newest != null && newest.index == UNKNOWN) {
             newest.index = index;
@@ -74,7 +74,8 @@ final class HeldEffects {
     /** Removes and returns the oldest entry, or returns null if it must wait. */
     @Nullable Entry poll(Map<Integer, Long> fences) {
         Entry oldest = entries.peekFirst();
-        if (oldest == null || oldest.paused || oldest.handover != null && !oldest.handover.isReady(fences)) {
+        if (oldest == null || oldest.paused
+                || oldest.ownershipTransfer != null && !oldest.ownershipTransfer.isReady(fences)) {
             return null;
         }
         bytes -= oldest.effects.length;
@@ -84,8 +85,8 @@ final class HeldEffects {
     /** Drops all entries and records their fences. */
     void discard(Map<Integer, Long> fences) {
         for (Entry entry : entries) {
-            if (entry.handover != null) {
-                fences.merge(entry.handover.group(), entry.handover.fenced(), Math::max);
+            if (entry.ownershipTransfer != null) {
+                fences.merge(entry.ownershipTransfer.group(), entry.ownershipTransfer.fenced(), Math::max);
             }
         }
         entries.clear();
@@ -93,7 +94,7 @@ final class HeldEffects {
     }
 
     /** Whether an entry that is not paused is still here. */
-    boolean awaitsHandover() {
+    boolean awaitsOwnershipTransfer() {
         return !entries.isEmpty() && !entries.getFirst().paused;
     }
 

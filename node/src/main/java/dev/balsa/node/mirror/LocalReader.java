@@ -20,7 +20,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     /** While changes come: so few that they pass through memory, and are still in the processor's cache. */
     private static final long BUSY_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private final EffectStream stream;
+    private final ReplicationBacklog stream;
     private final boolean copies;
     private final Consumer<StreamReader> gone;
     private final CompletableFuture<String> begun = new CompletableFuture<>();
@@ -36,7 +36,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
      * @param copies whether it needs a copy, else changes
      * @param gone told when it is closed
      */
-    LocalReader(EffectStream stream, boolean copies, Consumer<StreamReader> gone) {
+    LocalReader(ReplicationBacklog stream, boolean copies, Consumer<StreamReader> gone) {
         this.stream = stream;
         this.copies = copies;
         this.gone = gone;
@@ -78,7 +78,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     }
 
     @Override
-    public boolean takesMoment() {
+    public boolean needsSnapshotOnly() {
         return copies;
     }
 
@@ -197,7 +197,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     }
 
     @Override
-    public void heard(long place) {}
+    public void acknowledge(long place) {}
 
     @Override
     public void close() {

@@ -10,12 +10,12 @@ final class StandBy implements StreamReader {
     private static final int SECONDS = 60;
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
 
-    private final EffectStream stream;
+    private final ReplicationBacklog stream;
     private final ArrayDeque<Long> ends = new ArrayDeque<>();
     private volatile long position;
     private volatile boolean open = true;
 
-    StandBy(EffectStream stream) {
+    StandBy(ReplicationBacklog stream) {
         this.stream = stream;
     }
 
@@ -49,7 +49,7 @@ final class StandBy implements StreamReader {
     }
 
     @Override
-    public boolean takesMoment() {
+    public boolean needsSnapshotOnly() {
         return false;
     }
 
@@ -59,7 +59,7 @@ final class StandBy implements StreamReader {
     }
 
     @Override
-    public boolean readsMoments() {
+    public boolean needsRecoveryPoints() {
         return false;
     }
 

@@ -1,7 +1,7 @@
 package dev.balsa.node.mirror;
 
 import dev.balsa.node.engine.rdb.RdbDialect;
-import dev.balsa.proxy.front.FrontSettings.OutputLimit;
+import dev.balsa.proxy.front.FrontendSettings.OutputLimit;
 
 /** Who is sent a copy of everything, or each change, or both. Thread-safe. */
 interface StreamReader {
@@ -12,13 +12,13 @@ interface StreamReader {
     void startsAt(long place);
 
     /** Whether it needs a copy with the changes up to the next moment, and nothing behind that. */
-    boolean takesMoment();
+    boolean needsSnapshotOnly();
 
     /** Whether it needs no copy, but each change from now on, and moments. */
     boolean takesChanges();
 
     /** Whether the stream is to say for it, each second, where it is the state of a moment. */
-    default boolean readsMoments() {
+    default boolean needsRecoveryPoints() {
         return takesChanges();
     }
 

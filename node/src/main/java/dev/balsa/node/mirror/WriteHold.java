@@ -34,10 +34,10 @@ final class WriteHold {
      * Where a group stands.
      *
      * @param index its newest one
-     * @param lent commands that have borrowed there
-     * @param settled commands that have run there with keys of others
+     * @param prepared commands that have borrowed there
+     * @param committed commands that have run there with keys of others
      */
-    record Stand(int group, long index, Set<Long> lent, Set<Long> settled) {}
+    record Position(int group, long index, Set<Long> prepared, Set<Long> committed) {}
 
     // BALSA HOLD millis [SETTLEMENTS]: where each group led here stands, once its writes are held; 0 lets them go on.
     void hold(AdminCall call) {
@@ -51,20 +51,20 @@ final class WriteHold {
         }
     }
 
-    private static void write(RespWriter reply, List<Stand> stands) {
+    private static void write(RespWriter reply, List<Position> stands) {
         reply.array(stands.size());
-        for (Stand stand : stands) {
-            reply.array(3L + stand.lent.size() + stand.settled.size());
+        for (Position stand : stands) {
+            reply.array(3L + stand.prepared.size() + stand.committed.size());
             reply.integer(stand.group);
             reply.integer(stand.index);
-            reply.integer(stand.lent.size());
-            stand.lent.forEach(reply::integer);
-            stand.settled.forEach(reply::integer);
+            reply.integer(stand.prepared.size());
+            stand.prepared.forEach(reply::integer);
+            stand.committed.forEach(reply::integer);
         }
     }
 
     /** Reads what another node has answered. */
-    static List<Stand> read(byte[] bytes) {
+    static List<Position> read(byte[] bytes) {
         RespReply reply = RespReply.parse(bytes);
         if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
             throw new IllegalStateException("a node of another version does not hold writes: " + reply);
@@ -72,7 +72,7 @@ final class WriteHold {
         return items.stream().map(item -> {
             List<Long> all = ((RespReply.Array) item).items().stream().map(n -> ((RespReply.Int) n).value()).toList();
             int settledAt = 3 + all.get(2).intValue();
-            return new Stand(all.get(0).intValue(), all.get(1), Set.copyOf(all.subList(3, settledAt)),
+            return new Position(all.get(0).intValue(), all.get(1), Set.copyOf(all.subList(3, settledAt)),
                     Set.copyOf(all.subList(settledAt, all.size())));
         }).toList();
     }
@@ -82,10 +82,10 @@ final class WriteHold {
      *
      * @param settlementsOnly whether all go on but commands with keys of several groups
      */
-    CompletableFuture<List<Stand>> hold(long millis, boolean settlementsOnly) {
+    CompletableFuture<List<Position>> hold(long millis, boolean settlementsOnly) {
         long mine = number.incrementAndGet();
         boolean pauses = millis > 0 && !settlementsOnly;
-        List<CompletableFuture<Stand>> stands = new ArrayList<>();
+        List<CompletableFuture<Position>> stands = new ArrayList<>();
         for (HostedGroup group : groups) {
             if (!group.raft().leadership().isLeader()) {
                 continue;
@@ -99,10 +99,10 @@ final class WriteHold {
                 group.resumeWrites();
             }
             stands.add(quiet.thenCompose(_ -> newest(group)).thenCompose(index -> group.between(now ->
-                    new Stand(group.spec().id(), index, now.loans().borrowers().keySet(),
-                            Set.copyOf(now.loans().settled().keySet())))));
+                    new Position(group.spec().id(), index, now.transactions().borrowers().keySet(),
+                            Set.copyOf(now.transactions().committed().keySet())))));
         }
-        CompletableFuture<List<Stand>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))
+        CompletableFuture<List<Position>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> stands.stream().map(CompletableFuture::join).toList());
         if (millis == 0) {
             return all.whenComplete((_, _) -> end(mine));

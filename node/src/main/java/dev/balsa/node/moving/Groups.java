@@ -4,10 +4,10 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.SlotOwners;
-import dev.balsa.node.cluster.SlotsShown;
+import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.ClusterState;
-import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.ClusterMetadata;
+import dev.balsa.node.engine.shared.ClusterSpec;
 import dev.balsa.node.engine.shared.SlotStates.Outcome;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -53,7 +53,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     public CompletableFuture<RespReply> ask(int group, List<byte[]> words) {
         Backend backend = backends.apply(group);
         return backend == null ? CompletableFuture.failedFuture(new IOException("there is no group " + group))
-                : GroupQuestion.ask(backend, loop, words);
+                : InternalRequest.ask(backend, loop, words);
     }
 
     /** Has the first group keep the map that follows this one; false: somebody else was faster. */
@@ -62,7 +62,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     }
 
     /** As {@link #follow}, of what is wished of the groups. */
-    public boolean set(GroupPlan next) throws IOException, InterruptedException {
+    public boolean set(ClusterSpec next) throws IOException, InterruptedException {
         return isDone(ask(0, words("BALSA", "SETGROUPS", next.toBytes())));
     }
 
@@ -99,7 +99,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     }
 
     /** Map and wishes; waits while the first group changes its leader, or is still taking this node in. */
-    static ClusterState newest(HostedGroup first) throws IOException, InterruptedException {
+    static ClusterMetadata newest(HostedGroup first) throws IOException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS);
         while (true) {
             try {
@@ -114,7 +114,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     }
 
     /** The map that belongs to a state of the first group. */
-    public ClusterMap map(ClusterState state) {
+    public ClusterMap map(ClusterMetadata state) {
         return state.map().epoch() == 0 ? leaders.map() : ClusterMapCodec.decode(state.map().bytes());
     }
 
@@ -125,10 +125,10 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     }
 
     /** What groups say of their slots, after everything that is committed by now. */
-    Map<ClusterMap.Group, SlotsShown> shown(ClusterMap map) throws IOException, InterruptedException {
-        Map<ClusterMap.Group, SlotsShown> all = new LinkedHashMap<>();
+    Map<ClusterMap.Group, SlotReport> shown(ClusterMap map) throws IOException, InterruptedException {
+        Map<ClusterMap.Group, SlotReport> all = new LinkedHashMap<>();
         for (ClusterMap.Group group : map.groups()) {
-            all.put(group, SlotsShown.of(group, get(ask(group.id(), words("BALSA", "SLOTS", "SHOW")))));
+            all.put(group, SlotReport.of(group, get(ask(group.id(), words("BALSA", "SLOTS", "SHOW")))));
         }
         return all;
     }

@@ -1,7 +1,7 @@
 package dev.balsa.node.moving;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.SlotStates.Departure;
+import dev.balsa.node.engine.shared.SlotStates.Outgoing;
 import dev.balsa.node.replication.HostedGroup;
 import dev.balsa.node.replication.SlotGroup;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -68,7 +68,7 @@ record HostedSource(HostedGroup group, Groups groups, LongSupplier bytesPerSecon
     }
 
     @Override
-    public void moved(Departure slots) {
+    public void moved(Outgoing slots) {
         groups.owners().moved(slots.slots(), slots.target(), slots.turn());
     }
 

@@ -10,7 +10,7 @@ import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.moving.ChangedKeys.Name;
-import dev.balsa.node.replication.Onlooker;
+import dev.balsa.node.replication.ApplyListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import java.util.Set;
  */
 
 /** Called when keys of moving slots change; looks after the large ones. Owned by the group's loop. */
-final class LargeKeys implements KeyChanges.Follower, Onlooker {
+final class LargeKeys implements KeyChanges.Listener, ApplyListener {
     /** Beyond that the copy is made anew. */
     private static final long BEHIND_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
     /** What the heap needs for a command beside its bytes. */
@@ -61,7 +61,7 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
 
         void see(Database database, int ref) {
             size = SlotRunCommand.size(database, ref);
-            deadlineMillis = database.deadlineMillis(ref);
+            deadlineMillis = database.expireAtMillis(ref);
         }
 
         /** Whether it is still that value, and not one that has come in its place. */
@@ -79,7 +79,7 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
     /** Fields with deadlines would die at the target before the command is there that puts them off. */
     private static boolean canFollow(Database database, int ref) {
         return SlotRunCommand.size(database, ref) != SlotRunCommand.ANY_SIZE
-                && !database.entry(ref).hasFieldDeadlines();
+                && !database.entry(ref).hasFieldExpiry();
     }
 
     private boolean isLarge(Database database, int ref) {
@@ -87,7 +87,7 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
     }
 
     /** Whether a key that is to be sent goes in pieces: then it is looked after from now on. */
-    boolean takes(Name name, Database database, int ref) {
+    boolean tryAdd(Name name, Database database, int ref) {
         if (!isLarge(database, ref)) {
             waiting.remove(name);
             return false;
@@ -152,7 +152,7 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
         long now = keyspace.logMillis();
         keyspace.time(now, now);
         List.copyOf(followed.keySet()).stream().filter(name -> name.find(keyspace) == Keyspace.MISSING)
-                .forEach(this::sendAnew);
+                .forEach(this::resend);
         List<byte[]> piece = behind(behindBytes);
         followed.forEach((name, value) -> {
             byte[] key = name.key();
@@ -188,13 +188,13 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
             return;
         }
         // Scripts and transactions come here, and then each of their commands.
-        sendTouchedAnew();
+        resendChanged();
         int replyFrom = call.reply().length();
         try {
             command.body().run(call);
             touched.removeIf(name -> note(name, command, call, replyFrom));
         } finally {
-            sendTouchedAnew();
+            resendChanged();
         }
     }
 
@@ -219,12 +219,12 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
         return words != null;
     }
 
-    private void sendTouchedAnew() {
-        touched.forEach(this::sendAnew);
+    private void resendChanged() {
+        touched.forEach(this::resend);
         touched.clear();
     }
 
-    private void sendAnew(Name name) {
+    private void resend(Name name) {
         Objects.requireNonNull(followed.remove(name)).behind.forEach(command -> behindBytes -= weight(command));
         changed.add(name);
     }
@@ -236,7 +236,7 @@ final class LargeKeys implements KeyChanges.Follower, Onlooker {
 
     @Override
     public void entryEnds(Keyspace keyspace) {
-        sendTouchedAnew();
+        resendChanged();
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.balsa.node.moving;
 
-import dev.balsa.node.cluster.ClusterView;
-import dev.balsa.node.moving.Migrations.Task;
-import dev.balsa.node.moving.Migrations.Wish;
+import dev.balsa.node.cluster.TopologyView;
+import dev.balsa.node.moving.MigrationTasks.MigrationRequest;
+import dev.balsa.node.moving.MigrationTasks.Task;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replication.HostedGroup;
@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 public final class MigrationCommands {
     private static final String SYNTAX = "syntax error";
 
-    private final ClusterView view;
-    private final Migrations migrations;
+    private final TopologyView view;
+    private final MigrationTasks migrations;
 
     /** Gets the words behind the subcommand, in lower case. */
     @FunctionalInterface
@@ -32,9 +32,9 @@ public final class MigrationCommands {
     }
 
     /** @param first the group that keeps map and wishes */
-    public MigrationCommands(ClusterView view, HostedGroup first, Groups groups, NodeAnswers nodes) {
+    public MigrationCommands(TopologyView view, HostedGroup first, Groups groups, NodeStatusClient nodes) {
         this.view = view;
-        this.migrations = new Migrations(first, groups, nodes);
+        this.migrations = new MigrationTasks(first, groups, nodes);
     }
 
     public List<AdminRow> table() {
@@ -62,7 +62,7 @@ public final class MigrationCommands {
         List<String> rest = words.subList(1, words.size());
         switch (words.getFirst()) {
             case "import" ->
-                reply.bulk(migrations.begin(List.of(new Wish(slots(rest), view.nodeId()))).getFirst().id());
+                reply.bulk(migrations.begin(List.of(new MigrationRequest(slots(rest), view.nodeId()))).getFirst().id());
             case "cancel" -> reply.integer(migrations.cancel(chosen(rest)));
             case "status" -> status(chosen(rest.isEmpty() ? List.of("all") : rest), reply);
             default -> throw new IllegalArgumentException(SYNTAX);
@@ -103,7 +103,7 @@ public final class MigrationCommands {
 
     // CLUSTER MIGRATESLOTS SLOTSRANGE start end ... NODE id [SLOTSRANGE ...]
     private void migrateSlots(List<String> words, RespWriter reply) throws IOException, InterruptedException {
-        List<Wish> wishes = new ArrayList<>();
+        List<MigrationRequest> policy = new ArrayList<>();
         for (List<String> rest = words; !rest.isEmpty(); ) {
             int node = rest.indexOf("node");
             if (!rest.getFirst().equals("slotsrange") || node < 0 || node + 1 == rest.size()) {
@@ -113,10 +113,10 @@ public final class MigrationCommands {
             if (view.map().node(id) == null) {
                 throw new IllegalArgumentException("Unknown node " + id);
             }
-            wishes.add(new Wish(slots(rest.subList(1, node)), id));
+            policy.add(new MigrationRequest(slots(rest.subList(1, node)), id));
             rest = rest.subList(node + 2, rest.size());
         }
-        var _ = migrations.begin(wishes);
+        var _ = migrations.begin(policy);
         reply.ok();
     }
 

@@ -51,9 +51,9 @@ final class SlotCopy {
     boolean follow(boolean on) {
         replica.runner().follower(on ? large : null);
         if (on) {
-            replica.onlookers().add(large);
+            replica.applyListeners().add(large);
         } else {
-            replica.onlookers().remove(large);
+            replica.applyListeners().remove(large);
         }
         return on;
     }
@@ -151,9 +151,9 @@ final class SlotCopy {
         sentKeys++;
         room -= KEY_BYTES;
         boolean gone = ref == Keyspace.MISSING;
-        if (gone || fenced || !large.takes(name, from, ref)) {
+        if (gone || fenced || !large.tryAdd(name, from, ref)) {
             byte[] value = gone ? GONE : DumpPayload.dumpWhole(from.entry(ref));
-            piece.addAll(words(name.database(), name.key(), gone ? 0 : from.deadlineMillis(ref), value));
+            piece.addAll(words(name.database(), name.key(), gone ? 0 : from.expireAtMillis(ref), value));
             room -= name.key().length + value.length;
         }
     }

@@ -1,7 +1,7 @@
 package dev.balsa.node.moving;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.SlotStates.Departure;
+import dev.balsa.node.engine.shared.SlotStates.Outgoing;
 import dev.balsa.node.replication.SlotGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
@@ -48,7 +48,7 @@ public interface SlotSource {
     CompletableFuture<RespReply> ask(int group, List<byte[]> words);
 
     /** The target has these slots now. */
-    void moved(Departure slots);
+    void moved(Outgoing slots);
 
     /** Waits for an answer, so long at most. */
     <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException;

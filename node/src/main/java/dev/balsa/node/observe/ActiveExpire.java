@@ -18,15 +18,15 @@ final class ActiveExpire {
 
     synchronized void wanted(boolean on) {
         wanted = on;
-        tell();
+        propagate();
     }
 
     synchronized void paused(boolean on) {
         paused = on;
-        tell();
+        propagate();
     }
 
-    private void tell() {
+    private void propagate() {
         node.accept(paused ? Expiry.NEVER : wanted ? Expiry.AT_ONCE : Expiry.WHEN_MET);
     }
 }

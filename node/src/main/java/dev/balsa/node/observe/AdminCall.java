@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.cluster.ClusterView;
+import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
@@ -111,7 +111,7 @@ public final class AdminCall {
     }
 
     /** Whether the server has no cluster port: then Redis' error was written. */
-    public boolean lacksCluster(ClusterView view) {
+    public boolean lacksCluster(TopologyView view) {
         if (!view.clusterEnabled()) {
             reply.error("ERR This instance has cluster support disabled");
         }

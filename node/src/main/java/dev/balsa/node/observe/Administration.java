@@ -4,7 +4,7 @@ import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.http.Figures;
+import dev.balsa.proxy.http.MetricsSource;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.function.Supplier;
@@ -15,8 +15,8 @@ public final class Administration implements AutoCloseable {
     private final CommandStats stats;
     private final ActiveExpire expire;
     private final AdminBackend backend;
-    private final LookBack lookBack;
-    private final Figures figures;
+    private final HistoryRecorder historyRecorder;
+    private final MetricsSource metrics;
 
     /**
      * @param slow hears of the commands that the groups run
@@ -30,10 +30,10 @@ public final class Administration implements AutoCloseable {
         this.stats = slow.stats();
         this.expire = new ActiveExpire(node::expiry);
         Sampler sampler = new Sampler(node);
-        Reading.Sources sources = new Reading.Sources(node, settings, stats, slowLog, events, sampler);
-        Supplier<Reading> readings = () -> new Reading(sources);
-        this.lookBack = new LookBack(readings, sampler, slow);
-        this.figures = new NodeMetrics(readings, new Readiness(node, members));
+        NodeSample.Sources sources = new NodeSample.Sources(node, settings, stats, slowLog, events, sampler);
+        Supplier<NodeSample> readings = () -> new NodeSample(sources);
+        this.historyRecorder = new HistoryRecorder(readings, sampler, slow);
+        this.metrics = new NodeMetrics(readings, new Readiness(node, members));
         settings.found("node-id", node.nodeId());
         follow(settings, slowLog, slow, events);
         ConfigCommands config = new ConfigCommands(node.config(), settings, node::users, () -> {
@@ -54,7 +54,7 @@ public final class Administration implements AutoCloseable {
                         new ReplicationCommands(node, settings).table(),
                         new DebugCommands(node, expire, stats).table(),
                         new BalsaCommands(node, settings).table(),
-                        lookBack.table(),
+                        historyRecorder.table(),
                         List.of(new AdminRow("balsa|keys", new KeysCommand(node)::run)),
                         new BackupCommands(node).table(),
                         more,
@@ -103,9 +103,9 @@ public final class Administration implements AutoCloseable {
      * @param loop for the sampling of rates
      */
     public void start(EventLoop loop) {
-        lookBack.start(loop);
-        node.front().clock(stats::ran);
-        node.front().pause().onChange(expire::paused);
+        historyRecorder.start(loop);
+        node.frontend().clock(stats::ran);
+        node.frontend().pause().onChange(expire::paused);
     }
 
     /** Serves the commands. */
@@ -114,12 +114,12 @@ public final class Administration implements AutoCloseable {
     }
 
     /** For probes and Prometheus. */
-    public Figures figures() {
-        return figures;
+    public MetricsSource metrics() {
+        return metrics;
     }
 
     @Override
     public void close() {
-        lookBack.close();
+        historyRecorder.close();
     }
 }

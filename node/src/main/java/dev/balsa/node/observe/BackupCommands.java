@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.backup.Backup;
-import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
@@ -29,7 +29,7 @@ record BackupCommands(NodeState node) {
         if (count == null) {
             return;
         }
-        Keeper.Figures now = node.backups();
+        ContinuousBackup.Stats now = node.backups();
         RespWriter reply = call.reply();
         reply.map(5);
         reply.bulk("place");
@@ -46,7 +46,7 @@ record BackupCommands(NodeState node) {
         for (Backup backup : newest) {
             reply.array(3);
             reply.bulk(backup.id());
-            reply.integer(backup.moment().toEpochMilli());
+            reply.integer(backup.recoveryPoint().toEpochMilli());
             reply.integer(backup.bytes());
         }
     }

@@ -1,14 +1,14 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.cluster.LeadNews;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.ClusterVersion;
+import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.figure.Figure;
+import dev.balsa.proxy.figure.Metric;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.GroupStatus;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** BALSA: what nodes, proxies and the command line ask each other. BALSA GROUP is the front's own. Immutable. */
 record BalsaCommands(NodeState node, Settings settings) {
     /** What is said of each group, in the order of its line in INFO. */
-    private static final List<Figure<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
+    private static final List<Metric<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
             .filter(figure -> !figure.name().status().isEmpty()).toList();
 
     List<AdminRow> table() {
@@ -27,7 +27,7 @@ record BalsaCommands(NodeState node, Settings settings) {
                 new AdminRow("balsa|map", this::map),
                 new AdminRow("balsa|status", this::status),
                 new AdminRow("balsa|leads",
-                        call -> LeadNews.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
+                        call -> LeaderUpdates.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
                 new AdminRow("balsa|level", this::level),
                 new AdminRow("balsa|digest", this::digest),
                 new AdminRow("balsa|users", this::users),
@@ -80,21 +80,21 @@ record BalsaCommands(NodeState node, Settings settings) {
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
         number(reply, "level", node.level().number());
-        number(reply, "level-max", NodeLevel.NEWEST);
+        number(reply, "level-max", ClusterVersion.NEWEST);
         number(reply, "behind", node.isBehind() ? 1 : 0);
         number(reply, "first-groups", node.firstSlots().groups());
         text(reply, "moving", String.join("\n", node.moves()));
         text(reply, "balance", node.balance());
         number(reply, "map-epoch", node.map().epoch());
-        number(reply, "groups-wished", node.groupsWished());
-        text(reply, "wishes", node.wishes().text());
+        number(reply, "groups-wished", node.desiredGroups());
+        text(reply, "wishes", node.policy().text());
         text(reply, "zone", node.config().value("zone"));
         number(reply, "pid", ProcessHandle.current().pid());
         number(reply, "uptime-millis", System.currentTimeMillis() - node.startMillis());
         number(reply, "used-bytes", node.usedBytes());
-        number(reply, "room-bytes", roomBytes());
-        number(reply, "resident-bytes", ProcessFigures.now().residentBytes());
-        number(reply, "clients", node.front().clients().count());
+        number(reply, "room-bytes", freeBytes());
+        number(reply, "resident-bytes", ProcessStats.now().residentBytes());
+        number(reply, "clients", node.frontend().clients().count());
         text(reply, "backup-trouble", node.backups().trouble());
         number(reply, "background-failures", BackgroundFailures.count());
         text(reply, "background-failure", BackgroundFailures.last());
@@ -108,9 +108,9 @@ record BalsaCommands(NodeState node, Settings settings) {
     }
 
     /** What fits in besides what is there. */
-    private long roomBytes() {
+    private long freeBytes() {
         long limit = Long.parseLong(settings.value("maxmemory"));
-        return Math.max(0, (limit == 0 ? ProcessFigures.now().machineBytes() : limit) - node.usedBytes());
+        return Math.max(0, (limit == 0 ? ProcessStats.now().machineBytes() : limit) - node.usedBytes());
     }
 
     private void nodes(RespWriter reply) {
@@ -129,7 +129,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         GroupStatus raft = group.raft();
         reply.map(7 + GROUP.size());
         number(reply, "id", group.id());
-        for (Figure<GroupState> figure : GROUP) {
+        for (Metric<GroupState> figure : GROUP) {
             reply.bulk(figure.name().status());
             if (figure.value(group) instanceof Number value) {
                 reply.integer(value.longValue());

@@ -7,7 +7,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.front.FrontStats;
+import dev.balsa.proxy.front.FrontendStats;
 import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +101,7 @@ public final class CommandStats {
     }
 
     private void one(CommandSpec spec, long clientId, Args args, long nanos) {
-        track(FrontStats.shownAs(spec.name()), nanos);
+        track(FrontendStats.shownAs(spec.name()), nanos);
         events.took(spec.has(CommandFlag.FAST) ? LatencyEvents.FAST_COMMAND : LatencyEvents.COMMAND, nanos);
         if (slowLog.isSlow(nanos) && !spec.has(CommandFlag.SKIP_SLOWLOG)) {
             slowLog.record(nanos / 1000, args, clientId);

@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.replication.GroupFigures;
+import dev.balsa.node.replication.GroupStats;
 import dev.balsa.node.replication.GroupTimes;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param times of the steps of writes and reads
  */
 public record GroupState(ClusterMap.Group spec, ClusterMap.@Nullable Node leader, long leaderChanges, GroupStatus raft,
-        GroupFigures data, SavedState.View saved, GroupTimes times) {
+        GroupStats data, SavedState.View saved, GroupTimes times) {
     public int id() {
         return spec.id();
     }

@@ -1,12 +1,12 @@
 package dev.balsa.node.observe;
 
-import static dev.balsa.proxy.figure.Figure.counter;
-import static dev.balsa.proxy.figure.Figure.gauge;
-import static dev.balsa.proxy.figure.Figure.histogram;
+import static dev.balsa.proxy.figure.Metric.counter;
+import static dev.balsa.proxy.figure.Metric.gauge;
+import static dev.balsa.proxy.figure.Metric.histogram;
 
 import dev.balsa.proto.slot.SlotRange;
-import dev.balsa.proxy.figure.Figure;
 import dev.balsa.proxy.figure.InfoName;
+import dev.balsa.proxy.figure.Metric;
 import dev.balsa.raft.GroupStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class GroupTable {
-    static final List<Figure<GroupState>> ALL = List.of(
+    static final List<Metric<GroupState>> ALL = List.of(
             gauge("balsa_group_has_leader", "Whether a leader is known here.", group -> group.leader() != null),
             gauge("balsa_group_leads", "Whether this node leads the group.", GroupState::leads),
             gauge("balsa_group_well", "Whether the replica here can take entries.", GroupState::isWell),
@@ -47,7 +47,7 @@ final class GroupTable {
             gauge("balsa_snapshot_age_seconds", "Time since the newest snapshot was written, or since the start.",
                     group -> Math.max(0, System.currentTimeMillis() - group.saved().lastMillis()) / 1e3));
 
-    static final List<Figure<GroupState>> TIMES = List.of(
+    static final List<Metric<GroupState>> TIMES = List.of(
             histogram("balsa_fsync_seconds", "How long the disk took for the end of the log.",
                     group -> group.times().syncs()),
             histogram("balsa_commit_seconds", "How long entries took from here to a majority and back.",

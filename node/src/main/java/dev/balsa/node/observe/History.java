@@ -2,7 +2,7 @@ package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.figure.Jvm;
-import dev.balsa.proxy.front.FrontStats;
+import dev.balsa.proxy.front.FrontendStats;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -20,18 +20,18 @@ final class History {
     private static final long NOTHING = -1;
 
     /** @param counts whether the source only grows, so that the figure is what it grows by in a second */
-    private record Row(String name, boolean counts, ToLongFunction<Reading> source) {}
+    private record Row(String name, boolean counts, ToLongFunction<NodeSample> source) {}
 
     private static final List<Row> ROWS = List.of(
-            new Row("requests", true, reading -> reading.front().stats().commandsProcessed()),
-            new Row("request-micros", true, reading -> reading.front().stats().commandStats().stream()
-                    .mapToLong(FrontStats.CommandStat::nanos).sum() / 1_000),
-            new Row("input-bytes", true, reading -> reading.front().stats().netInputBytes()),
-            new Row("output-bytes", true, reading -> reading.front().stats().netOutputBytes()),
-            new Row("clients", false, reading -> reading.front().clients().count()),
-            new Row("keys", false, reading -> reading.databases().stream().mapToLong(Reading.Database::keys).sum()),
-            new Row("used-bytes", false, Reading::usedBytes),
-            new Row("resident-bytes", false, Reading::residentBytes),
+            new Row("requests", true, reading -> reading.frontend().stats().commandsProcessed()),
+            new Row("request-micros", true, reading -> reading.frontend().stats().commandStats().stream()
+                    .mapToLong(FrontendStats.CommandStat::nanos).sum() / 1_000),
+            new Row("input-bytes", true, reading -> reading.frontend().stats().netInputBytes()),
+            new Row("output-bytes", true, reading -> reading.frontend().stats().netOutputBytes()),
+            new Row("clients", false, reading -> reading.frontend().clients().count()),
+            new Row("keys", false, reading -> reading.databases().stream().mapToLong(NodeSample.Database::keys).sum()),
+            new Row("used-bytes", false, NodeSample::usedBytes),
+            new Row("resident-bytes", false, NodeSample::residentBytes),
             new Row("heap-bytes", false, _ -> Jvm.now().heapUsedBytes()),
             new Row("cpu-millis", true, reading -> (long) (1_000 * (reading.process().userSeconds()
                     + reading.process().systemSeconds()))));
@@ -76,7 +76,7 @@ final class History {
     private long beforeMillis;
 
     /** Takes the figures as they are. To be called each {@link #STEP_SECONDS}. */
-    void take(Reading reading) {
+    void take(NodeSample reading) {
         take(reading.millis(), ROWS.stream().mapToLong(row -> row.source.applyAsLong(reading)).toArray());
     }
 

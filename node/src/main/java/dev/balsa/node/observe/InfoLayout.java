@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.Figure;
 import dev.balsa.proxy.figure.InfoName;
+import dev.balsa.proxy.figure.Metric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -226,32 +226,32 @@ final class InfoLayout {
     private InfoLayout() {}
 
     /** The lines of each section, by its title. */
-    static <S> Map<String, List<Figure<S>>> sections(List<Figure<S>> table) {
-        Map<String, List<Figure<S>>> sections = new LinkedHashMap<>();
+    static <S> Map<String, List<Metric<S>>> sections(List<Metric<S>> table) {
+        Map<String, List<Metric<S>>> sections = new LinkedHashMap<>();
         LINES.lines().filter(line -> line.startsWith(TITLE)).map(line -> line.substring(TITLE.length()))
                 .forEach(title -> sections.put(title, section(title, table)));
         return sections;
     }
 
-    static <S> List<Figure<S>> section(String title, List<Figure<S>> table) {
+    static <S> List<Metric<S>> section(String title, List<Metric<S>> table) {
         List<String> places = LINES.lines().dropWhile(line -> !line.equals(TITLE + title)).skip(1)
                 .takeWhile(line -> !line.startsWith(TITLE)).toList();
         return ordered(places, table.stream().filter(figure -> figure.name().section().equals(title)).toList());
     }
 
     /** The parts of a group's line. */
-    static <S> List<Figure<S>> group(List<Figure<S>> table) {
+    static <S> List<Metric<S>> group(List<Metric<S>> table) {
         return ordered(GROUP, table.stream().filter(figure -> !figure.name().field().isEmpty()).toList());
     }
 
-    private static <S> List<Figure<S>> ordered(List<String> places, List<Figure<S>> figures) {
-        Map<String, Figure<S>> rest = new LinkedHashMap<>();
-        for (Figure<S> figure : figures) {
+    private static <S> List<Metric<S>> ordered(List<String> places, List<Metric<S>> figures) {
+        Map<String, Metric<S>> rest = new LinkedHashMap<>();
+        for (Metric<S> figure : figures) {
             if (rest.put(figure.name().field(), figure) != null) {
                 throw new IllegalArgumentException("two figures are called " + figure.name().field());
             }
         }
-        List<Figure<S>> lines = new ArrayList<>();
+        List<Metric<S>> lines = new ArrayList<>();
         for (String place : places) {
             int colon = place.indexOf(':');
             String name = place.substring(0, colon);

@@ -1,8 +1,8 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.Figure;
-import dev.balsa.proxy.figure.FrontTable;
+import dev.balsa.proxy.figure.FrontendMetrics;
 import dev.balsa.proxy.figure.InfoText;
+import dev.balsa.proxy.figure.Metric;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 
 /** INFO: what the tables of figures say, in Redis' sections. Immutable. */
 final class InfoReport {
-    private static final Map<String, List<Figure<Reading>>> SECTIONS = InfoLayout.sections(Stream.concat(
-            FrontTable.ALL.stream().map(figure -> figure.from(Reading::front)), NodeTable.ALL.stream()).toList());
+    private static final Map<String, List<Metric<NodeSample>>> SECTIONS = InfoLayout.sections(Stream.concat(
+            FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)), NodeTable.ALL.stream())
+                    .toList());
     private static final Set<String> ONLY_WHEN_ASKED = Set.of("commandstats", "latencystats");
 
-    private final Supplier<Reading> readings;
+    private final Supplier<NodeSample> readings;
 
-    InfoReport(Supplier<Reading> readings) {
+    InfoReport(Supplier<NodeSample> readings) {
         this.readings = readings;
     }
 
@@ -38,7 +39,7 @@ final class InfoReport {
 
     /** @param wanted names of sections, or {@code default}, {@code all}, {@code everything}; empty = default */
     private String text(Set<String> wanted) {
-        Reading now = readings.get();
+        NodeSample now = readings.get();
         InfoText text = new InfoText();
         SECTIONS.forEach((title, figures) -> {
             if (isWanted(title.toLowerCase(Locale.ROOT), wanted)) {

@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.census.HeapShare;
-import dev.balsa.node.replication.GroupFigures;
+import dev.balsa.node.replication.GroupStats;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.figure.InfoText;
 import dev.balsa.proxy.figure.Jvm;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The MEMORY commands that are about the node. Immutable. */
-record MemoryCommands(Supplier<Reading> readings) {
+record MemoryCommands(Supplier<NodeSample> readings) {
     List<AdminRow> table() {
         return List.of(
                 new AdminRow("memory|doctor", this::doctor),
@@ -23,7 +23,7 @@ record MemoryCommands(Supplier<Reading> readings) {
 
     // MEMORY DOCTOR
     private void doctor(AdminCall call) {
-        Reading now = readings.get();
+        NodeSample now = readings.get();
         Jvm jvm = Jvm.now();
         long machine = now.process().machineBytes();
         long used = now.usedBytes();
@@ -40,7 +40,7 @@ record MemoryCommands(Supplier<Reading> readings) {
                     .append(" and maxmemory is 0: set it below the machine's ")
                     .append(InfoText.human(machine)).append(".\n");
         }
-        long tables = now.sum(GroupFigures::heapBytes);
+        long tables = now.sum(GroupStats::heapBytes);
         if (tables > HeapShare.MAX_BYTES * 9 / 10) {
             text.append("* The tables of keys take ").append(InfoText.human(tables)).append(" of the Java heap: from ")
                     .append(InfoText.human(HeapShare.MAX_BYTES))
@@ -59,30 +59,30 @@ record MemoryCommands(Supplier<Reading> readings) {
 
     // MEMORY STATS
     private void stats(AdminCall call) {
-        Reading now = readings.get();
+        NodeSample now = readings.get();
         Jvm jvm = Jvm.now();
         long used = now.usedBytes();
-        long keys = now.sum(GroupFigures::keyCount);
+        long keys = now.sum(GroupStats::keyCount);
         RespWriter reply = call.reply();
         reply.map(13);
-        figure(reply, "peak.allocated", now.peakBytes());
-        figure(reply, "total.allocated", used);
-        figure(reply, "startup.allocated", 0);
-        figure(reply, "replication.backlog", 0);
-        figure(reply, "overhead.total", 0);
-        figure(reply, "keys.count", keys);
-        figure(reply, "keys.bytes-per-key", keys == 0 ? 0 : used / keys);
-        figure(reply, "dataset.bytes", used);
+        metric(reply, "peak.allocated", now.peakBytes());
+        metric(reply, "total.allocated", used);
+        metric(reply, "startup.allocated", 0);
+        metric(reply, "replication.backlog", 0);
+        metric(reply, "overhead.total", 0);
+        metric(reply, "keys.count", keys);
+        metric(reply, "keys.bytes-per-key", keys == 0 ? 0 : used / keys);
+        metric(reply, "dataset.bytes", used);
         reply.bulk("dataset.percentage");
         reply.real("100");
         reply.bulk("peak.percentage");
         reply.real(now.peakBytes() == 0 ? "100" : Double.toString(now.peakPercent()));
-        figure(reply, "allocator.resident", now.process().residentBytes());
-        figure(reply, "jvm.heap.used", jvm.heapUsedBytes());
-        figure(reply, "jvm.heap.max", jvm.heapMaxBytes());
+        metric(reply, "allocator.resident", now.process().residentBytes());
+        metric(reply, "jvm.heap.used", jvm.heapUsedBytes());
+        metric(reply, "jvm.heap.max", jvm.heapMaxBytes());
     }
 
-    private static void figure(RespWriter reply, String name, long value) {
+    private static void metric(RespWriter reply, String name, long value) {
         reply.bulk(name);
         reply.integer(value);
     }

@@ -1,12 +1,12 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proxy.figure.MetricsText;
-import dev.balsa.proxy.http.Figures;
+import dev.balsa.proxy.http.MetricsSource;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a node says to Prometheus and to probes. No group's loop is waited for. Immutable. */
-record NodeMetrics(Supplier<Reading> readings, Readiness readiness) implements Figures {
+record NodeMetrics(Supplier<NodeSample> readings, Readiness readiness) implements MetricsSource {
     @Override
     public @Nullable String unready() {
         return readiness.unready();

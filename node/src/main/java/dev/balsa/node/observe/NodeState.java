@@ -1,18 +1,18 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.census.KeyCounts;
-import dev.balsa.node.cluster.ClusterView;
+import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.FirstSlots;
-import dev.balsa.node.cluster.NodeLevel;
+import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.node.replication.GroupLoad;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
-import dev.balsa.proxy.front.Front;
+import dev.balsa.proxy.front.Frontend;
 import dev.balsa.raft.GroupStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What the administration sees of its node, and what it can have it do. Thread-safe; reading is cheap enough for every
  * INFO. Futures may complete on any thread.
  */
-public interface NodeState extends ClusterView {
+public interface NodeState extends TopologyView {
     /** What it was started with. */
     NodeConfig config();
 
@@ -30,7 +30,7 @@ public interface NodeState extends ClusterView {
     long startMillis();
 
     /** What its clients meet. */
-    Front front();
+    Frontend frontend();
 
     /** Bytes that keys, values and tables of all groups take here; may be a little behind. */
     long usedBytes();
@@ -39,16 +39,16 @@ public interface NodeState extends ClusterView {
     List<GroupState> groups();
 
     /** How many groups the cluster is to have; 0: as many as there are. */
-    int groupsWished();
+    int desiredGroups();
 
     /** Ids of the members of a group, as the replica here knows them; of one that is not in the map its address. */
     List<String> members(int group);
 
     /** What operators wish of nodes and groups. */
-    Wishes wishes();
+    PlacementPolicy policy();
 
     /** What this node may write. */
-    NodeLevel level();
+    ClusterVersion level();
 
     /** Which slots the groups began with. */
     FirstSlots firstSlots();
@@ -66,7 +66,7 @@ public interface NodeState extends ClusterView {
     GroupLoad.Counters load(int group);
 
     /** How it goes with the backups that this node keeps. */
-    Keeper.Figures backups();
+    ContinuousBackup.Stats backups();
 
     /** Has a backup begin at once. False: one is being written, or this node keeps none. */
     boolean backUp();
@@ -140,9 +140,9 @@ public interface NodeState extends ClusterView {
 
     @Override
     default boolean seemsAlive(String nodeId) {
-        return ReplicationFigures.of(this).replicas().stream()
+        return ReplicationStats.of(this).replicas().stream()
                 .filter(replica -> replica.node().id().equals(nodeId))
-                .allMatch(ReplicationFigures.Replica::alive);
+                .allMatch(ReplicationStats.Replica::alive);
     }
 
     /** Which keys take the memory of the groups that are led here, as far as that is known. */

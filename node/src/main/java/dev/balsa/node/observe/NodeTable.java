@@ -1,19 +1,19 @@
 package dev.balsa.node.observe;
 
-import static dev.balsa.proxy.figure.Figure.counter;
-import static dev.balsa.proxy.figure.Figure.gauge;
-import static dev.balsa.proxy.figure.Figure.gauges;
-import static dev.balsa.proxy.figure.Figure.histogram;
-import static dev.balsa.proxy.figure.Figure.histograms;
+import static dev.balsa.proxy.figure.Metric.counter;
+import static dev.balsa.proxy.figure.Metric.gauge;
+import static dev.balsa.proxy.figure.Metric.gauges;
+import static dev.balsa.proxy.figure.Metric.histogram;
+import static dev.balsa.proxy.figure.Metric.histograms;
 
-import dev.balsa.node.cluster.ClusterFigures;
 import dev.balsa.node.cluster.ClusterIds;
-import dev.balsa.node.replication.GroupFigures;
+import dev.balsa.node.cluster.ClusterStats;
+import dev.balsa.node.replication.GroupStats;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.figure.Figure;
 import dev.balsa.proxy.figure.InfoName;
 import dev.balsa.proxy.figure.InfoText;
 import dev.balsa.proxy.figure.Jvm;
+import dev.balsa.proxy.figure.Metric;
 import dev.balsa.proxy.figure.MetricsText;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.GroupStatus;
@@ -41,15 +41,15 @@ final class NodeTable {
     private static final List<String> IDENTITY = List.of("role", "redis_version", "redis_build_id", "redis_mode", "os",
             "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid");
 
-    private static final List<Figure<Reading.Database>> DATABASE = List.of(
-            new InfoName<Reading.Database>("", "keys").number(Reading.Database::keys)
+    private static final List<Metric<NodeSample.Database>> DATABASE = List.of(
+            new InfoName<NodeSample.Database>("", "keys").number(NodeSample.Database::keys)
                     .gauge("redis_db_keys", "Keys of a database."),
-            new InfoName<Reading.Database>("", "expires").number(Reading.Database::expiring)
+            new InfoName<NodeSample.Database>("", "expires").number(NodeSample.Database::expiring)
                     .gauge("redis_db_keys_expiring", "Keys of a database that have a deadline."),
-            new InfoName<Reading.Database>("", "avg_ttl").number(_ -> 0),
-            new InfoName<Reading.Database>("", "subexpiry").number(Reading.Database::fieldsExpiring));
+            new InfoName<NodeSample.Database>("", "avg_ttl").number(_ -> 0),
+            new InfoName<NodeSample.Database>("", "subexpiry").number(NodeSample.Database::fieldsExpiring));
 
-    static final List<Figure<Reading>> ALL = List.of(
+    static final List<Metric<NodeSample>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
             gauges("redis_instance_info", "What runs there.", NodeTable::identity),
             server("redis_version").text(_ -> Versions.REDIS),
@@ -62,7 +62,7 @@ final class NodeTable {
                     now.node().nodeId() + now.node().startMillis() + ProcessHandle.current().pid())),
             server("tcp_port").number(NodeTable::tcpPort),
             server("server_time_usec").number(now -> now.millis() * 1000),
-            server("uptime_in_seconds").number(Reading::uptimeSeconds)
+            server("uptime_in_seconds").number(NodeSample::uptimeSeconds)
                     .gauge("redis_uptime_in_seconds", "Time since the start."),
             server("uptime_in_days").number(now -> now.uptimeSeconds() / 86_400),
             server("process_id").number(_ -> ProcessHandle.current().pid())
@@ -76,24 +76,24 @@ final class NodeTable {
             server("balsa_node_id").text(now -> now.node().nodeId()),
             server("java_version").text(_ -> Runtime.version().toString()),
 
-            memory("lazyfreed_objects").number(now -> now.sum(GroupFigures::freedLater)),
-            memory("used_memory").bytes(Reading::usedBytes)
+            memory("lazyfreed_objects").number(now -> now.sum(GroupStats::freedLater)),
+            memory("used_memory").bytes(NodeSample::usedBytes)
                     .gauge("redis_memory_used_bytes", "Keys, values and their tables."),
-            memory("used_memory_rss").bytes(Reading::residentBytes)
+            memory("used_memory_rss").bytes(NodeSample::residentBytes)
                     .gauge("redis_memory_used_rss_bytes", "Physical memory of the process."),
-            memory("used_memory_peak").bytes(Reading::peakBytes)
+            memory("used_memory_peak").bytes(NodeSample::peakBytes)
                     .gauge("redis_memory_used_peak_bytes", "The most that keys and values took."),
-            memory("used_memory_peak_perc").decimal("%.2f%%", Reading::peakPercent),
-            memory("used_memory_dataset").number(Reading::usedBytes)
+            memory("used_memory_peak_perc").decimal("%.2f%%", NodeSample::peakPercent),
+            memory("used_memory_dataset").number(NodeSample::usedBytes)
                     .gauge("redis_memory_used_dataset_bytes", "Keys, values and their tables."),
-            memory("allocator_allocated").number(Reading::usedBytes),
-            memory("allocator_active").number(Reading::usedBytes),
-            memory("allocator_resident").number(Reading::residentBytes),
+            memory("allocator_allocated").number(NodeSample::usedBytes),
+            memory("allocator_active").number(NodeSample::usedBytes),
+            memory("allocator_resident").number(NodeSample::residentBytes),
             memory("used_memory_scripts").bytes(now -> now.sum(group -> group.scripts().bytes()))
                     .gauge("redis_memory_used_scripts_bytes", "Scripts and functions."),
-            memory("maxmemory").bytes(Reading::maxMemoryBytes)
+            memory("maxmemory").bytes(NodeSample::maxMemoryBytes)
                     .gauge("redis_memory_max_bytes", "maxmemory, 0 = no limit."),
-            gauge("redis_config_maxmemory", "maxmemory, by its other name.", Reading::maxMemoryBytes),
+            gauge("redis_config_maxmemory", "maxmemory, by its other name.", NodeSample::maxMemoryBytes),
             memory("maxmemory_policy").text(now -> now.setting("maxmemory-policy")),
             memory("total_system_memory").bytes(now -> now.process().machineBytes())
                     .gauge("redis_total_system_memory_bytes", "Of the machine or container."),
@@ -101,11 +101,11 @@ final class NodeTable {
                     now.usedBytes() == 0 ? 1 : (double) now.residentBytes() / now.usedBytes())
                     .gauge("redis_mem_fragmentation_ratio", "Physical memory by that of keys and values."),
             memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
-            memory("number_of_cached_scripts").number(now -> now.most(GroupFigures.Scripts::cached))
+            memory("number_of_cached_scripts").number(now -> now.most(GroupStats.Scripts::cached))
                     .gauge("redis_number_of_cached_scripts", "Scripts that EVALSHA finds."),
-            memory("number_of_functions").number(now -> now.most(GroupFigures.Scripts::functions))
+            memory("number_of_functions").number(now -> now.most(GroupStats.Scripts::functions))
                     .gauge("redis_number_of_functions", "Functions for FCALL."),
-            memory("number_of_libraries").number(now -> now.most(GroupFigures.Scripts::libraries))
+            memory("number_of_libraries").number(now -> now.most(GroupStats.Scripts::libraries))
                     .gauge("redis_number_of_libraries", "Libraries of functions."),
             Jvm.HEAP_USED.from(_ -> Jvm.now()),
 
@@ -143,35 +143,35 @@ final class NodeTable {
             stats("instantaneous_ops_per_sec").number(now -> now.sampler().commandsPerSecond()),
             stats("instantaneous_input_kbps").decimal(RATIO, now -> now.sampler().inputBytesPerSecond() / 1024.0),
             stats("instantaneous_output_kbps").decimal(RATIO, now -> now.sampler().outputBytesPerSecond() / 1024.0),
-            stats("expired_keys").number(now -> now.sum(GroupFigures::expiredKeys))
+            stats("expired_keys").number(now -> now.sum(GroupStats::expiredKeys))
                     .counter("redis_expired_keys_total", "Keys that died of their deadline."),
-            stats("evicted_keys").number(now -> now.sum(GroupFigures::evictedKeys))
+            stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
                     .counter("redis_evicted_keys_total", "Keys removed because memory was full."),
-            stats("keyspace_hits").number(now -> now.sum(GroupFigures::hits))
+            stats("keyspace_hits").number(now -> now.sum(GroupStats::hits))
                     .counter("redis_keyspace_hits_total", "Reads that found their key."),
-            stats("keyspace_misses").number(now -> now.sum(GroupFigures::misses))
+            stats("keyspace_misses").number(now -> now.sum(GroupStats::misses))
                     .counter("redis_keyspace_misses_total", "Reads that did not."),
             stats("total_error_replies").number(now ->
-                    now.front().stats().errorStats().values().stream().mapToLong(Long::longValue).sum())
+                    now.frontend().stats().errorStats().values().stream().mapToLong(Long::longValue).sum())
                     .counter("redis_total_error_replies", "Error replies."),
-            stats("unexpected_error_replies").number(now -> now.sum(GroupFigures::failures))
+            stats("unexpected_error_replies").number(now -> now.sum(GroupStats::failures))
                     .counter("redis_unexpected_error_replies", "Commands that failed for a fault in Balsa."),
             stats("balsa_commands_executed_here").number(now -> now.stats().total()),
-            new InfoName<Reading>("Latencystats", "latency_percentiles_usec_").written(Reading::stats,
+            new InfoName<NodeSample>("Latencystats", "latency_percentiles_usec_").written(NodeSample::stats,
                     NodeTable::percentiles),
 
             replication("role").word("master", "slave", now -> now.replication().master()),
             replication("master_host").text(replica(of -> of.leader() == null ? "?" : of.leader().host())),
             replication("master_port").number(replica(of ->
-                    of.leader() == null ? 0 : ReplicationFigures.shownPort(of.leader()))),
+                    of.leader() == null ? 0 : ReplicationStats.shownPort(of.leader()))),
             replication("connected_slaves").number(now -> now.replication().live().size())
                     .gauge("redis_connected_slaves", "Other members that follow this node and answer."),
             replication("master_link_status").word("up", "down", replica(of -> of.leader() != null))
                     .gauge("redis_master_link_up", "Whether a leader is known, on nodes that lead nothing."),
             replication("master_last_io_seconds_ago").number(replica(of -> of.leader() == null ? -1 : 0)),
             replication("master_sync_in_progress").number(replica(_ -> 0)),
-            replication("slave_read_repl_offset").number(replica(ReplicationFigures::offset)),
-            replication("slave_repl_offset").number(replica(ReplicationFigures::offset)),
+            replication("slave_read_repl_offset").number(replica(ReplicationStats::offset)),
+            replication("slave_repl_offset").number(replica(ReplicationStats::offset)),
             replication("slave_priority").number(replica(_ -> 100)),
             replication("slave_read_only").number(replica(_ -> 1)),
             replication("replica_announced").number(replica(_ -> 1)),
@@ -187,34 +187,35 @@ final class NodeTable {
                 }
             }),
 
-            new InfoName<Reading>("CPU", "used_cpu_sys").decimal(SECONDS, now -> now.process().systemSeconds())
+            new InfoName<NodeSample>("CPU", "used_cpu_sys").decimal(SECONDS, now -> now.process().systemSeconds())
                     .counter("redis_cpu_sys_seconds_total", "Processor time in the kernel."),
-            new InfoName<Reading>("CPU", "used_cpu_user").decimal(SECONDS, now -> now.process().userSeconds())
+            new InfoName<NodeSample>("CPU", "used_cpu_user").decimal(SECONDS, now -> now.process().userSeconds())
                     .counter("redis_cpu_user_seconds_total", "Processor time in the program."),
 
-            new InfoName<Reading>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
+            new InfoName<NodeSample>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
                     .gauge("redis_cluster_enabled", "Whether there is a port for cluster-aware clients."),
             gauge("redis_cluster_state", "Whether every slot is served.",
                     cluster(of -> of.slots() == of.servedSlots())),
-            gauge("redis_cluster_slots_assigned", "Slots that belong to a group.", cluster(ClusterFigures::slots)),
-            gauge("redis_cluster_slots_ok", "Slots whose group has a leader.", cluster(ClusterFigures::servedSlots)),
+            gauge("redis_cluster_slots_assigned", "Slots that belong to a group.", cluster(ClusterStats::slots)),
+            gauge("redis_cluster_slots_ok", "Slots whose group has a leader.", cluster(ClusterStats::servedSlots)),
             gauge("redis_cluster_slots_pfail", "Always 0: a group has a leader or none.", cluster(_ -> 0)),
             gauge("redis_cluster_slots_fail", "Slots whose group has no leader.",
                     cluster(of -> of.slots() - of.servedSlots())),
-            gauge("redis_cluster_known_nodes", "Members of the cluster.", cluster(ClusterFigures::nodes)),
-            gauge("redis_cluster_size", "Nodes that lead a group.", cluster(ClusterFigures::leaders)),
+            gauge("redis_cluster_known_nodes", "Members of the cluster.", cluster(ClusterStats::nodes)),
+            gauge("redis_cluster_size", "Nodes that lead a group.", cluster(ClusterStats::leaders)),
 
-            new InfoName<Reading>("Keyspace", "").each(Reading::databases, "db", Reading.Database::name, DATABASE),
+            new InfoName<NodeSample>("Keyspace", "")
+                    .each(NodeSample::databases, "db", NodeSample.Database::name, DATABASE),
             gauge("redis_slowlog_length", "Commands in SLOWLOG.", now -> now.slowLog().length()),
             gauges("balsa_info", "What runs there.", (now, text) -> text.sample(1, "version", Versions.BALSA,
                     "node", now.node().nodeId(), "java", Runtime.version().toString())),
-            new InfoName<Reading>("Balsa_groups", "group").each(Reading::groups, "group", GroupState::name,
+            new InfoName<NodeSample>("Balsa_groups", "group").each(NodeSample::groups, "group", GroupState::name,
                     GroupTable.ALL, InfoLayout.group(GroupTable.ALL)),
             gauges("balsa_follower_lag_entries", "Entries that a member lacks, at the leader.",
                     (now, text) -> followers(now, text, GroupStatus.Follower::lag)),
             gauges("balsa_follower_alive", "Whether a member answers, at the leader.",
                     (now, text) -> followers(now, text, follower -> follower.alive() ? 1 : 0)),
-            new InfoName<Reading>("", "").each(Reading::groups, "group", GroupState::name, GroupTable.TIMES),
+            new InfoName<NodeSample>("", "").each(NodeSample::groups, "group", GroupState::name, GroupTable.TIMES),
 
             histograms("balsa_command_seconds", "How long commands run once their turn has come.", (now, text) ->
                     now.stats().cells().forEach((name, cell) -> text.histogram(cell.latencies, "cmd", name))),
@@ -243,44 +244,44 @@ final class NodeTable {
 
     private NodeTable() {}
 
-    private static InfoName<Reading> server(String field) {
+    private static InfoName<NodeSample> server(String field) {
         return new InfoName<>("Server", field);
     }
 
-    private static InfoName<Reading> memory(String field) {
+    private static InfoName<NodeSample> memory(String field) {
         return new InfoName<>("Memory", field);
     }
 
-    private static InfoName<Reading> persistence(String field) {
+    private static InfoName<NodeSample> persistence(String field) {
         return new InfoName<>("Persistence", field);
     }
 
-    private static InfoName<Reading> stats(String field) {
+    private static InfoName<NodeSample> stats(String field) {
         return new InfoName<>("Stats", field);
     }
 
-    private static InfoName<Reading> replication(String field) {
+    private static InfoName<NodeSample> replication(String field) {
         return new InfoName<>("Replication", field);
     }
 
     /** Only on nodes that lead nothing. */
-    private static <V> Function<Reading, @Nullable V> replica(Function<ReplicationFigures, V> value) {
+    private static <V> Function<NodeSample, @Nullable V> replica(Function<ReplicationStats, V> value) {
         return now -> now.replication().master() ? null : value.apply(now.replication());
     }
 
     /** Only where CLUSTER is served. */
-    private static <V> Function<Reading, @Nullable V> cluster(Function<ClusterFigures, V> value) {
+    private static <V> Function<NodeSample, @Nullable V> cluster(Function<ClusterStats, V> value) {
         return now -> now.node().clusterEnabled() ? value.apply(now.cluster()) : null;
     }
 
-    private static void identity(Reading now, MetricsText text) {
+    private static void identity(NodeSample now, MetricsText text) {
         Map<String, String> values = ALL.stream()
                 .filter(figure -> IDENTITY.contains(figure.name().field()))
                 .collect(Collectors.toMap(figure -> figure.name().field(), figure -> figure.text(now)));
         text.sample(1, IDENTITY.stream().flatMap(name -> Stream.of(name, values.get(name))).toArray(String[]::new));
     }
 
-    private static long tcpPort(Reading now) {
+    private static long tcpPort(NodeSample now) {
         int port = Integer.parseInt(now.setting("port"));
         int tls = Integer.parseInt(now.setting("tls-port"));
         return port != 0 ? port : tls != 0 ? tls : now.node().config().clusterPort();
@@ -297,16 +298,16 @@ final class NodeTable {
         });
     }
 
-    private static void replicas(List<ReplicationFigures.Replica> live, InfoText text) {
+    private static void replicas(List<ReplicationStats.Replica> live, InfoText text) {
         int i = 0;
-        for (ReplicationFigures.Replica replica : live) {
+        for (ReplicationStats.Replica replica : live) {
             text.field("slave" + i++, "ip=" + replica.node().host() + ",port="
-                    + ReplicationFigures.shownPort(replica.node())
+                    + ReplicationStats.shownPort(replica.node())
                     + ",state=online,offset=" + replica.offset() + ",lag=" + replica.lag());
         }
     }
 
-    private static void followers(Reading now, MetricsText text, ToLongFunction<GroupStatus.Follower> value) {
+    private static void followers(NodeSample now, MetricsText text, ToLongFunction<GroupStatus.Follower> value) {
         for (GroupState group : now.groups()) {
             for (GroupStatus.Follower follower : group.raft().followers()) {
                 ClusterMap.Node member = now.node().leaders().nodeAt(follower.peer());
@@ -317,7 +318,7 @@ final class NodeTable {
         }
     }
 
-    private static void memoryByKind(Reading now, MetricsText text) {
+    private static void memoryByKind(NodeSample now, MetricsText text) {
         text.sample(now.usedBytes(), "kind", "keys")
                 .sample(Jvm.now().heapUsedBytes(), "kind", "heap")
                 .sample(now.process().residentBytes(), "kind", "resident");
@@ -327,7 +328,7 @@ final class NodeTable {
     }
 
     /** Null when the disk does not say, which is what an alert can see. */
-    private static @Nullable Long diskFreeBytes(Reading now) {
+    private static @Nullable Long diskFreeBytes(NodeSample now) {
         try {
             return Files.getFileStore(now.node().config().dir()).getUsableSpace();
         } catch (IOException _) {

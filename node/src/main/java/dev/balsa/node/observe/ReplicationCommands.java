@@ -30,18 +30,18 @@ record ReplicationCommands(NodeState node, Settings settings) {
 
     // ROLE
     private void role(AdminCall call) {
-        ReplicationFigures figures = ReplicationFigures.of(node);
+        ReplicationStats figures = ReplicationStats.of(node);
         RespWriter reply = call.reply();
         if (figures.master()) {
             reply.array(3);
             reply.bulk("master");
             reply.integer(figures.offset());
-            List<ReplicationFigures.Replica> live = figures.live();
+            List<ReplicationStats.Replica> live = figures.live();
             reply.array(live.size());
-            for (ReplicationFigures.Replica replica : live) {
+            for (ReplicationStats.Replica replica : live) {
                 reply.array(3);
                 reply.bulk(replica.node().host());
-                reply.bulk(Integer.toString(ReplicationFigures.shownPort(replica.node())));
+                reply.bulk(Integer.toString(ReplicationStats.shownPort(replica.node())));
                 reply.bulk(Long.toString(replica.offset()));
             }
             return;
@@ -50,7 +50,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
         reply.array(5);
         reply.bulk("slave");
         reply.bulk(leader == null ? "?" : leader.host());
-        reply.integer(leader == null ? 0 : ReplicationFigures.shownPort(leader));
+        reply.integer(leader == null ? 0 : ReplicationStats.shownPort(leader));
         reply.bulk(leader == null ? "connect" : "connected");
         reply.integer(figures.offset());
     }
@@ -60,7 +60,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
         Long wanted = call.number(1, "value is not an integer or out of range");
         Long timeout = wanted == null ? null : timeout(call, 2);
         if (wanted != null && timeout != null) {
-            new Wait(call, wanted, timeout, (reply, replicas) -> reply.integer(replicas)).look();
+            new Wait(call, wanted, timeout, (reply, replicas) -> reply.integer(replicas)).poll();
         }
     }
 
@@ -101,7 +101,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
                         reply.integer(1);
                         reply.integer(replicas);
                     })
-                    .look();
+                    .poll();
         }
     }
 
@@ -134,7 +134,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
             call.later();
         }
 
-        void look() {
+        void poll() {
             long replicas = acknowledged(targets);
             Request.Unblock unblocked = call.request().unblocked();
             if (unblocked == Request.Unblock.ERROR) {
@@ -147,7 +147,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
                 answer.write(reply, replicas);
                 call.answer(reply);
             } else {
-                var _ = call.request().loop().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = call.request().loop().schedule(this::poll, LOOK_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.front.FrontStats;
+import dev.balsa.proxy.front.FrontendStats;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -10,13 +10,13 @@ import java.util.function.ToLongFunction;
  * as a ring of many. Written by the thread that looks, read by all.
  */
 public final class Sampler {
-    private record Look(long nanos, long commands, long inputBytes, long outputBytes) {}
+    private record Sample(long nanos, long commands, long inputBytes, long outputBytes) {}
 
-    private record Looks(Look older, Look newer) {}
+    private record Samples(Sample older, Sample newer) {}
 
     private final NodeState node;
     private final LongSupplier nanos;
-    private volatile Looks looks;
+    private volatile Samples looks;
     private volatile long peakBytes;
 
     public Sampler(NodeState node) {
@@ -26,24 +26,24 @@ public final class Sampler {
     Sampler(NodeState node, LongSupplier nanos) {
         this.node = node;
         this.nanos = nanos;
-        Look start = new Look(nanos.getAsLong(), 0, 0, 0);
-        this.looks = new Looks(start, start);
+        Sample start = new Sample(nanos.getAsLong(), 0, 0, 0);
+        this.looks = new Samples(start, start);
     }
 
     /** To be called about each second. */
-    void look(Reading now) {
-        looks = new Looks(looks.newer, look());
+    void sample(NodeSample now) {
+        looks = new Samples(looks.newer, sample());
         peakBytes = Math.max(peakBytes, now.usedBytes());
     }
 
-    private Look look() {
-        FrontStats stats = node.front().stats();
-        return new Look(nanos.getAsLong(), stats.commandsProcessed(), stats.netInputBytes(), stats.netOutputBytes());
+    private Sample sample() {
+        FrontendStats stats = node.frontend().stats();
+        return new Sample(nanos.getAsLong(), stats.commandsProcessed(), stats.netInputBytes(), stats.netOutputBytes());
     }
 
-    private long perSecond(ToLongFunction<Look> counter) {
-        Look from = looks.older;
-        Look now = look();
+    private long perSecond(ToLongFunction<Sample> counter) {
+        Sample from = looks.older;
+        Sample now = sample();
         long elapsed = Math.max(1, now.nanos - from.nanos);
         // A reset makes a counter jump back; that is no rate.
         long counted = Math.max(0, counter.applyAsLong(now) - counter.applyAsLong(from));
@@ -51,15 +51,15 @@ public final class Sampler {
     }
 
     long commandsPerSecond() {
-        return perSecond(Look::commands);
+        return perSecond(Sample::commands);
     }
 
     long inputBytesPerSecond() {
-        return perSecond(Look::inputBytes);
+        return perSecond(Sample::inputBytes);
     }
 
     long outputBytesPerSecond() {
-        return perSecond(Look::outputBytes);
+        return perSecond(Sample::outputBytes);
     }
 
     /** The most bytes that keys, values and tables took, as seen every second. */

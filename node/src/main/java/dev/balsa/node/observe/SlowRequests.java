@@ -116,7 +116,7 @@ public final class SlowRequests implements CommandObserver {
     }
 
     /** Time for those who are told to go on. */
-    synchronized void tell() {
+    synchronized void notifyListeners() {
         if (spans != null) {
             spans.send();
         }

@@ -78,7 +78,7 @@ final class ApplyQueue implements Executor {
     }
 
     /** Whether {@link #put} takes so many pieces of work with so many bytes in all without waiting. */
-    boolean hasRoom(int works, long bytes) {
+    boolean hasCapacity(int works, long bytes) {
         return room.availablePermits() >= works + bytes / UNIT_BYTES;
     }
 

@@ -66,13 +66,13 @@ final class Batch {
     }
 
     void addWrite(Request request, Args args) {
-        room();
+        ensureCapacity();
         entry.append(args, request.database());
         if (request.spec().has(CommandFlag.BLOCKING)) {
             entry.waits();
         }
-        if (request.sender() != 0) {
-            entry.numbered(request.sender(), request.number());
+        if (request.sessionId() != 0) {
+            entry.sequence(request.sessionId(), request.number());
         }
         writeBytes += args.end() - args.start();
         readEnds[size] = -1;
@@ -118,7 +118,7 @@ final class Batch {
     }
 
     void addRead(Request request, Args args) {
-        room();
+        ensureCapacity();
         reads.raw(args.array(), args.start(), args.end() - args.start());
         readEnds[size] = reads.length();
         requests[size++] = request;
@@ -139,9 +139,9 @@ final class Batch {
     }
 
     /** The longest that one of its requests waits to hear what became of it, when the leader is deposed. */
-    long outcomePatienceMillis() {
+    long outcomeTimeoutMillis() {
         return longWrite != null ? 0
-                : Arrays.stream(requests, 0, size).mapToLong(Request::outcomePatienceMillis).max().orElse(0);
+                : Arrays.stream(requests, 0, size).mapToLong(Request::outcomeTimeoutMillis).max().orElse(0);
     }
 
     int size() {
@@ -184,7 +184,7 @@ final class Batch {
         reads.reset();
     }
 
-    private void room() {
+    private void ensureCapacity() {
         if (size == requests.length) {
             requests = Arrays.copyOf(requests, size * 2);
             readEnds = Arrays.copyOf(readEnds, size * 2);

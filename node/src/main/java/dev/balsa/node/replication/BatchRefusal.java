@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param data the entry made of the batch's writes; null if it has none
  */
 record BatchRefusal(Batch batch, @Nullable ByteBuffer data, Refusal refusal, RaftFailure failure) {
-    void tellAll() {
+    void rejectAll() {
         EntryReader entry = new EntryReader();
         Args args = new Args();
         if (data != null) {

@@ -6,8 +6,8 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandParts;
 import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.Execution;
-import dev.balsa.node.command.call.NumberedCommands;
 import dev.balsa.node.command.call.ReadyKeys;
+import dev.balsa.node.command.call.SessionTracker;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.KeyChanges;
@@ -48,7 +48,7 @@ public final class EntryRunner {
     private final RespWriter reply = new RespWriter(16 * 1024);
     private final WaitingRequests waitingRequests = new WaitingRequests(this::answered);
     private final WaitingRequests waitingReads = new WaitingRequests(this::answered);
-    private NumberedCommands numbered;
+    private SessionTracker numbered;
     private final ScriptReach reach;
     private final Scripting scripting;
     private Keyspace keyspace;
@@ -62,8 +62,8 @@ public final class EntryRunner {
     private long appliedIndex;
     private long appliedWrites;
     private final Removals removals = new Removals();
-    private @Nullable Onlooker onlooker;
-    private KeyChanges.@Nullable Follower follower;
+    private @Nullable ApplyListener applyListener;
+    private KeyChanges.@Nullable Listener follower;
     /** When the command in execution began, or the last one ended. */
     private long startNanos;
     private long hits;
@@ -88,7 +88,7 @@ public final class EntryRunner {
         reach.slots(keyspace.slots());
         this.scripting = new Scripting(Commands.TABLE, reach);
         this.call = new Call(keyspace, args, reply, scripting);
-        this.numbered = new NumberedCommands(keyspace, waitingRequests);
+        this.numbered = new SessionTracker(keyspace, waitingRequests);
         this.ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, scripting);
         this.readyForReads = new ReadyKeys(keyspace, keyspace.readers(), waitingReads, scripting);
         this.observer = observer;
@@ -130,14 +130,14 @@ public final class EntryRunner {
     }
 
     /** Who follows from now on what becomes of the data; null: nobody. Between two entries. */
-    void onlooker(@Nullable Onlooker by) {
-        onlooker = by;
-        removals.onlooker(by);
-        scripting.witness(by);
+    void applyListener(@Nullable ApplyListener by) {
+        applyListener = by;
+        removals.applyListener(by);
+        scripting.recorder(by);
     }
 
     /** Who hears which keys entries change; null: nobody. Hears that all have when the state is replaced. */
-    public void follower(KeyChanges.@Nullable Follower by) {
+    public void follower(KeyChanges.@Nullable Listener by) {
         follower = by;
     }
 
@@ -197,7 +197,7 @@ public final class EntryRunner {
         guest = null;
         waitingRequests.giveUp("the state was replaced by that of a snapshot");
         waitingReads.giveUp("the state was replaced by that of a snapshot");
-        numbered = new NumberedCommands(restored, waitingRequests);
+        numbered = new SessionTracker(restored, waitingRequests);
         ready = new ReadyKeys(restored, restored.waiters(), numbered, scripting);
         readyForReads = new ReadyKeys(restored, restored.readers(), waitingReads, scripting);
         appliedIndex = index;
@@ -205,12 +205,12 @@ public final class EntryRunner {
         restored.time(time, time);
         restored.listener(removals);
         reach.slots(restored.slots());
-        restored.slots().tell();
+        restored.slots().publish();
         if (follower != null) {
             follower.allChanged();
         }
-        if (onlooker != null) {
-            onlooker.replaced();
+        if (applyListener != null) {
+            applyListener.replaced();
         }
     }
 
@@ -240,7 +240,7 @@ public final class EntryRunner {
         beginEntry(term, data);
         boolean tracked = tracked();
         note(false, tracked);
-        applyForNobody();
+        applyWithoutReplies();
         endOfEntry(tracked);
         appliedIndex = index;
     }
@@ -255,8 +255,8 @@ public final class EntryRunner {
         if (entry.hasParts()) {
             args.reset(new byte[0]); // a long command's bytes are not kept until the next one
         }
-        if (onlooker != null) {
-            onlooker.entryEnds(keyspace);
+        if (applyListener != null) {
+            applyListener.entryEnds(keyspace);
         }
         if (tracked) {
             // Ahead of the replies, which leave at the end of the turn.
@@ -265,16 +265,16 @@ public final class EntryRunner {
     }
 
     /** Those who keep copies of values hear what has changed, before anybody is told that it is done. */
-    private void tellChanges(@Nullable Request request) {
+    private void publishChanges(@Nullable Request request) {
         KeyChanges noted = keyspace.changes();
-        if (noted != null && noted.tell(request == null ? 0 : request.origin())
+        if (noted != null && noted.publish(request == null ? 0 : request.origin())
                 && request != null && !request.loop().inEventLoop()) {
             // Another loop may send the reply before this turn ends.
             events.send();
         }
     }
 
-    private void applyForNobody() {
+    private void applyWithoutReplies() {
         reply.limit(UNREAD_MAX_BYTES);
         reach.answers(null, true);
         call.touches(true);
@@ -287,12 +287,12 @@ public final class EntryRunner {
             reply.protocol(numbered.protocol()).reset();
             long seed = SeedSequence.ofCommand(entry.seed(), k);
             run(call, entry.database(), seed, entry.waits(), false);
-            if (call.wish() != null) {
+            if (call.blockRequest() != null) {
                 var _ = keepWaiting(call);
             } else {
                 numbered.ran(reply);
             }
-            tellChanges(null);
+            publishChanges(null);
             serve(seed);
         }
     }
@@ -307,7 +307,7 @@ public final class EntryRunner {
         serve(ready, seed);
         appliedWrites += keyspace.changeCount() != changes ? 1 : 0;
         serve(readyForReads, seed);
-        tellChanges(null);
+        publishChanges(null);
         if (mayTake) {
             starts(0);
         }
@@ -327,7 +327,7 @@ public final class EntryRunner {
     private long keepWaiting(Call on) {
         Waiters waiters = keyspace.waiters();
         waiters.forgetTouched();
-        long id = waiters.add(on.databaseIndex(), Objects.requireNonNull(on.wish()));
+        long id = waiters.add(on.databaseIndex(), Objects.requireNonNull(on.blockRequest()));
         numbered.waits(id);
         return id;
     }
@@ -354,7 +354,7 @@ public final class EntryRunner {
                 continue;
             }
             int looked = read ? 0 : entry.slotsVersion();
-            if (Refusals.isElsewhere(request, args, batch.asked(i, args), keyspace, looked)
+            if (Refusals.rejectIfNotOwned(request, args, batch.asked(i, args), keyspace, looked)
                     || !numbered.begins(read ? null : entry) && Refusals.hasEnded(request, batch.asked(i, args))) {
                 command += read ? 0 : 1;
                 continue;
@@ -415,7 +415,7 @@ public final class EntryRunner {
             request.notExecuted(new Request.Refusal.Busy("the function was loaded anew"), readArgs);
             return true;
         }
-        if (Refusals.isElsewhere(request, readArgs, readArgs, keyspace, 0)) {
+        if (Refusals.rejectIfNotOwned(request, readArgs, readArgs, keyspace, 0)) {
             return true;
         }
         reply.reset();
@@ -433,7 +433,7 @@ public final class EntryRunner {
             discard(on.takeRest());
             return false;
         }
-        if (on.wish() != null) {
+        if (on.blockRequest() != null) {
             await(request, on);
         } else {
             hits += on.found() - found;
@@ -464,9 +464,10 @@ public final class EntryRunner {
     }
 
     private void awaitRead(WaitingRequests.Waiting waiting, Call on) {
-        Waiters.Wish wish = Objects.requireNonNull(on.wish());
+        Waiters.BlockRequest wish = Objects.requireNonNull(on.blockRequest());
         long deadline = wish.deadlineMillis() == 0 ? 0 : wish.deadlineMillis() - keyspace.nowMillis() + clockMillis();
-        Waiters.Wish here = new Waiters.Wish(wish.kind(), wish.group(), wish.keys(), deadline, wish.command());
+        Waiters.BlockRequest here =
+                new Waiters.BlockRequest(wish.kind(), wish.group(), wish.keys(), deadline, wish.command());
         waitingReads.add(keyspace.readers().add(on.databaseIndex(), here), waiting);
     }
 
@@ -491,20 +492,20 @@ public final class EntryRunner {
     boolean endRead(Request request, Waiters.End how) {
         Long id = waitingReads.id(request);
         boolean waits = id != null && keyspace.readers().end(id, how);
-        readyForReads.tellEnded();
+        readyForReads.replyToEnded();
         return waits;
     }
 
     /** Ends all reads that wait: this replica leads no longer. */
     void endReads() {
         keyspace.readers().endAll(Waiters.End.TERM);
-        readyForReads.tellEnded();
+        readyForReads.replyToEnded();
     }
 
     /** Ends the reads whose time is over; returns in how many milliseconds the next one's is, Long.MAX_VALUE = none. */
     long endDueReads() {
         keyspace.readers().endDue(clockMillis());
-        readyForReads.tellEnded();
+        readyForReads.replyToEnded();
         long next = keyspace.readers().nextDeadlineMillis();
         return next == Long.MAX_VALUE ? next : next - clockMillis();
     }
@@ -527,8 +528,8 @@ public final class EntryRunner {
         reach.answers(request, !read);
         call.touches(!request.leavesNoTrace());
         run(call, database, seed, read || entry.waits(), sliced);
-        tellChanges(request);
-        if (call.wish() != null) {
+        publishChanges(request);
+        if (call.blockRequest() != null) {
             await(request, call);
         } else {
             numbered.ran(reply);
@@ -586,7 +587,7 @@ public final class EntryRunner {
             reply.error("ERR unknown command '" + on.args().text(0) + "'");
             return;
         }
-        if (SharedSettings.takes(command.spec(), on) || Refusals.refusesForSource(command.spec(), on)) {
+        if (SharedSettings.tryApply(command.spec(), on) || Refusals.refusesForSource(command.spec(), on)) {
             return;
         }
         long changes = keyspace.changeCount();

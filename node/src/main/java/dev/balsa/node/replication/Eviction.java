@@ -65,7 +65,7 @@ final class Eviction {
      * Has keys removed ahead of a write that needs memory, if there is too little and those on their way out do not
      * make up for it; false if none may go.
      */
-    boolean makesRoom() {
+    boolean tryEvict() {
         long over = environment.overMemoryBytes();
         // Removals that are in flight are followed by more, so they count as progress.
         return evict(over) || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
@@ -85,7 +85,7 @@ final class Eviction {
 
     /** The request, or, of a script that finds memory full, one that keeps it from what needs more. */
     Args allows(Request request, Args args) {
-        return ScriptReach.runs(request.spec()) && !makesRoom() ? ScriptReach.withoutMemory(args) : args;
+        return ScriptReach.runs(request.spec()) && !tryEvict() ? ScriptReach.withoutMemory(args) : args;
     }
 
     /** Without a write to go ahead of: one has just filled memory, the limit was lowered, or much is left to evict. */
@@ -98,7 +98,7 @@ final class Eviction {
     /** Whether a write that needs memory would be refused. From any thread; elsewhere than on the loop a guess. */
     boolean isFull() {
         if (loop.inEventLoop()) {
-            return owner.mayEvict() && !makesRoom();
+            return owner.mayEvict() && !tryEvict();
         }
         return !environment.eviction().policy().evicts() && environment.overMemoryBytes() > 0;
     }

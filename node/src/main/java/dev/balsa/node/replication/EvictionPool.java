@@ -31,7 +31,7 @@ final class EvictionPool {
     /** Rounds without anything to evict, after which there is taken to be nothing. */
     private static final int ROUNDS = 8;
 
-    private final LongSupplier chance;
+    private final LongSupplier random;
     private final List<Candidate> candidates = new ArrayList<>(KEPT + 1);
     private final Set<Name> leaving = new HashSet<>();
 
@@ -65,8 +65,8 @@ final class EvictionPool {
 
     private record Candidate(Name name, long score) {}
 
-    EvictionPool(LongSupplier chance) {
-        this.chance = chance;
+    EvictionPool(LongSupplier random) {
+        this.random = random;
     }
 
     /** The key that should go first, as far as samples tell; null if none was found. It is leaving from now on. */
@@ -98,9 +98,9 @@ final class EvictionPool {
 
     private void sample(Database database, int index, EvictionPolicy policy, int samples) {
         for (int k = 0; k < samples; k++) {
-            long seed = chance.getAsLong();
-            int ref = policy.onlyWithDeadline() ? database.randomWithDeadline(seed) : database.random(seed);
-            if (ref == Keyspace.MISSING || policy.onlyWithDeadline() && database.deadlineMillis(ref) == 0) {
+            long seed = random.getAsLong();
+            int ref = policy.onlyWithExpiry() ? database.randomWithExpiry(seed) : database.random(seed);
+            if (ref == Keyspace.MISSING || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0) {
                 continue;
             }
             Name name = new Name(index, key(database, ref));
@@ -129,7 +129,7 @@ final class EvictionPool {
             Database database = keyspace.database(candidate.name.database);
             int ref = database.find(key, 0, key.length);
             boolean stays = ref == Keyspace.MISSING
-                    || policy.onlyWithDeadline() && database.deadlineMillis(ref) == 0
+                    || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0
                     || leaving.contains(candidate.name);
             if (stays) {
                 continue;

@@ -37,7 +37,7 @@ public interface GroupEnvironment extends ScriptSettings {
     EvictionSettings eviction();
 
     /** Why no entry may be written that the first version cannot read; empty: any may. */
-    default String heldBack() {
+    default String unfinalizedReason() {
         return "";
     }
 

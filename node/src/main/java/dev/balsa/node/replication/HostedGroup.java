@@ -7,7 +7,7 @@ import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.StateDigest;
-import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.ClusterMetadata;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SharedUsers;
 import dev.balsa.node.engine.shared.SlotStates;
@@ -55,9 +55,9 @@ public final class HostedGroup implements AutoCloseable {
     private final CompletableFuture<Void> leading = new CompletableFuture<>();
     private final KeyCensus census;
     private final GroupLoad load;
-    private final AtomicBoolean handingOver = new AtomicBoolean();
+    private final AtomicBoolean transferringLeadership = new AtomicBoolean();
     private volatile RaftGroup raft;
-    private volatile GroupFigures figures;
+    private volatile GroupStats stats;
     private volatile Consumer<SharedUsers> usersListener = users -> {};
     private SharedUsers heardUsers = SharedUsers.NONE;
     private volatile Consumer<SharedMap> mapListener = map -> {};
@@ -65,7 +65,7 @@ public final class HostedGroup implements AutoCloseable {
     private SlotStates.Listener slotsListener = slots -> {};
     private int heldVersion;
     private volatile BitSet held;
-    private volatile ClusterState cluster = ClusterState.NONE;
+    private volatile ClusterMetadata cluster = ClusterMetadata.NONE;
 
     /**
      * What groups of a process share.
@@ -78,14 +78,14 @@ public final class HostedGroup implements AutoCloseable {
             GroupEnvironment environment,
             CommandObserver observer,
             ExecutorService background,
-            LeaderNews leaders,
+            LeaderListener leaders,
             Consumer<Throwable> onFailure) {}
 
     /** Hears who leads a group. Thread-safe. */
     @FunctionalInterface
-    public interface LeaderNews {
+    public interface LeaderListener {
         /** @param raftAddress empty: nobody is known to */
-        void heard(int group, long term, String raftAddress);
+        void onLeader(int group, long term, String raftAddress);
     }
 
     /** Starts a replica: reads its snapshot and log, and takes part from then on. Blocks until it has read them. */
@@ -100,7 +100,7 @@ public final class HostedGroup implements AutoCloseable {
         this.load = new GroupLoad(loop, shared.observer());
         EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, System::nanoTime, reach);
         this.slots = new SlotGroup(raftConfig.group(), config, loop, shared.environment(), runner, seed);
-        this.figures = GroupFigures.of(runner);
+        this.stats = GroupStats.of(runner);
         slots.onChange(this::publish);
         this.machine = new SlotGroupStateMachine(
                 slots,
@@ -115,7 +115,7 @@ public final class HostedGroup implements AutoCloseable {
                             if (address.equals(raftConfig.self())) {
                                 leading.complete(null);
                             }
-                            shared.leaders().heard(spec.id(), term, address);
+                            shared.leaders().onLeader(spec.id(), term, address);
                         },
                         raftConfig.self(),
                         shared.onFailure()));
@@ -156,13 +156,13 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     /** Figures of the data: as of now on the group's own loop, up to a tenth of a second old elsewhere. */
-    public GroupFigures figures() {
-        return slots.loop().inEventLoop() ? GroupFigures.of(slots.runner()) : figures;
+    public GroupStats stats() {
+        return slots.loop().inEventLoop() ? GroupStats.of(slots.runner()) : stats;
     }
 
     /** Bytes of keys, values and tables; a little behind on other threads than the group's loop. */
     public long usedBytes() {
-        return slots.loop().inEventLoop() ? slots.keyspace().usedBytes() : figures.usedBytes();
+        return slots.loop().inEventLoop() ? slots.keyspace().usedBytes() : stats.usedBytes();
     }
 
     /** Those of {@link #usedBytes} that are not about to be given back. */
@@ -170,13 +170,13 @@ public final class HostedGroup implements AutoCloseable {
         if (slots.loop().inEventLoop()) {
             return slots.keyspace().usedBytes() - slots.keyspace().leavingBytes();
         }
-        GroupFigures seen = figures;
+        GroupStats seen = stats;
         return seen.usedBytes() - seen.leavingBytes();
     }
 
     /** What its tables count for in their {@link HeapShare}; unless {@code exactly} is possible, a little behind. */
     public long heapBytes(boolean exactly) {
-        return exactly && slots.loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : figures.heapBytes();
+        return exactly && slots.loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : stats.heapBytes();
     }
 
     /** The policy of eviction may have changed. */
@@ -190,9 +190,9 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     private void publish() {
-        figures = GroupFigures.of(slots.runner());
-        if (heldVersion != figures.slotsVersion()) {
-            heldVersion = figures.slotsVersion();
+        stats = GroupStats.of(slots.runner());
+        if (heldVersion != stats.slotsVersion()) {
+            heldVersion = stats.slotsVersion();
             held = slots.keyspace().slots().held();
         }
         census.changed();
@@ -222,7 +222,7 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     /** What the first group keeps for the cluster; a little behind. */
-    public ClusterState cluster() {
+    public ClusterMetadata cluster() {
         return cluster;
     }
 
@@ -237,7 +237,7 @@ public final class HostedGroup implements AutoCloseable {
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
-                look(look, answer);
+                inspect(look, answer);
             }
 
             @Override
@@ -252,11 +252,11 @@ public final class HostedGroup implements AutoCloseable {
     /** A look at the data as they are here, between two entries. */
     public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        look(look, answer);
+        inspect(look, answer);
         return answer;
     }
 
-    private <T> void look(Function<Keyspace, T> look, CompletableFuture<T> answer) {
+    private <T> void inspect(Function<Keyspace, T> look, CompletableFuture<T> answer) {
         slots.applied().execute(() -> {
             try {
                 answer.complete(look.apply(slots.keyspace()));
@@ -278,7 +278,7 @@ public final class HostedGroup implements AutoCloseable {
 
     /** Counts the changes of its slots; 0: there was none. A little behind. */
     public int slotsVersion() {
-        return figures.slotsVersion();
+        return stats.slotsVersion();
     }
 
     /** The slots that the group has, a little behind; not to be changed. */
@@ -311,15 +311,15 @@ public final class HostedGroup implements AutoCloseable {
      * @return true when another leads; false or a failure when this one goes on, also while it is being handed over
      *     already
      */
-    public CompletableFuture<Boolean> handOver(String raftAddress) {
-        if (!handingOver.compareAndSet(false, true)) {
+    public CompletableFuture<Boolean> transferLeadership(String raftAddress) {
+        if (!transferringLeadership.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(false);
         }
         return pauseWrites().orTimeout(QUIET_MAX_MILLIS, TimeUnit.MILLISECONDS)
                 .thenCompose(done -> raft.transferLeadership(raftAddress))
                 .whenCompleteAsync((moved, failure) -> {
                     slots.release();
-                    handingOver.set(false);
+                    transferringLeadership.set(false);
                 }, slots.loop());
     }
 
@@ -376,7 +376,7 @@ public final class HostedGroup implements AutoCloseable {
     // -- looking at the data --------------------------------------------------------------------------------------
 
     /** Waits until this replica leads: only sensible in a group of one. */
-    public void awaitLeading() {
+    public void awaitLeadership() {
         leading.join();
     }
 

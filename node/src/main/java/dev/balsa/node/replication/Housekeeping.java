@@ -48,13 +48,13 @@ final class Housekeeping {
     }
 
     private boolean mayRemove() {
-        met |= expiry == Expiry.WHEN_MET && !runner.keyspace().source().isFollowed() && runner.keyspace().hasMetDead();
+        met |= expiry == Expiry.WHEN_MET && !runner.keyspace().source().isFollowed() && runner.keyspace().sawExpired();
         return isActive() || met;
     }
 
     /** @param garbage whether something is to be given back */
     void schedule(boolean garbage) {
-        if (!scheduled && (garbage || mayRemove() && runner.keyspace().nextDeadlineMillis() <= runner.logMillis())) {
+        if (!scheduled && (garbage || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
             scheduled = true;
             // Not execute: a task that puts itself in again keeps the loop from its sockets, in Netty for up to a
             // second.

@@ -55,8 +55,8 @@ public final class LongReplies {
     }
 
     /** If too much is held back, gives up the replies whose clients do not take them, and closes these connections. */
-    void limit(long heldBackBytes) {
-        if (heldBackBytes <= HELD_BACK_MAX_BYTES) {
+    void limit(long deferredBytes) {
+        if (deferredBytes <= HELD_BACK_MAX_BYTES) {
             return;
         }
         for (LongReply reply : List.copyOf(open)) {

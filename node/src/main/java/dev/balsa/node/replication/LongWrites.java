@@ -44,7 +44,7 @@ final class LongWrites {
         /** The log, while this replica may propose entries; else null. */
         @Nullable RaftGroup openLog();
 
-        EntryForm form();
+        FeatureGate form();
 
         /** All parts are applied: the word to run them goes the way of every write. {@link #ended} follows. */
         void run(Write write);
@@ -95,7 +95,7 @@ final class LongWrites {
                 if (write == current) {
                     // Whatever became of the part, its command does not run.
                     finished(write);
-                    runner.keyspace().longCommand().lend(0, null);
+                    runner.keyspace().longCommand().share(0, null);
                     owner.refuse(write.request, write.args, failure);
                     goOn();
                 }
@@ -157,7 +157,7 @@ final class LongWrites {
             if (write.sent == write.bytes()) {
                 write.running = true;
                 owner.run(write);
-            } else if (write.sent > 0 || owner.form().asksNobody(log)) {
+            } else if (write.sent > 0 || owner.form().isSoleMember(log)) {
                 send(write, log);
             } else if (System.nanoTime() - askedNanos > BELIEVED_NANOS) {
                 ask(write, log);
@@ -212,7 +212,7 @@ final class LongWrites {
     private void send(Write write, RaftGroup log) {
         if (write.sent == 0) {
             var bytes = new LongCommand.Bytes(write.args.array(), write.args.start(), write.bytes());
-            runner.keyspace().longCommand().lend(write.id, bytes);
+            runner.keyspace().longCommand().share(write.id, bytes);
         }
         int length = Math.min(PART_BYTES, write.bytes() - write.sent);
         byte[][] words = {word("BALSA"), word("PART"), word(Long.toString(write.id)),
@@ -240,7 +240,7 @@ final class LongWrites {
     void stop(RaftFailure why) {
         Write write = current;
         current = null;
-        runner.keyspace().longCommand().lend(0, null);
+        runner.keyspace().longCommand().share(0, null);
         if (write != null && !write.running) {
             owner.refuse(write.request, write.args, why);
         }

@@ -4,7 +4,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.held.HeldBack;
+import dev.balsa.node.held.SlotLockQueue;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
@@ -27,7 +27,7 @@ final class Refusals {
 
     /** @param data the entry made of the batch's writes; null if it has none */
     void all(Batch batch, @Nullable ByteBuffer data, RaftFailure failure) {
-        new BatchRefusal(batch, data, of(failure), failure).tellAll();
+        new BatchRefusal(batch, data, of(failure), failure).rejectAll();
     }
 
     /** One that has not been executed and never will be, whatever became of the entry that failed. */
@@ -77,14 +77,14 @@ final class Refusals {
      * @param run what would run; {@code asked}: what the request has asked for
      * @param version of the slots for which it was looked at before
      */
-    static boolean isElsewhere(Request request, Args run, Args asked, Keyspace keyspace, int version) {
-        if (version == keyspace.slots().version() && keyspace.loans().isEmpty()) {
+    static boolean rejectIfNotOwned(Request request, Args run, Args asked, Keyspace keyspace, int version) {
+        if (version == keyspace.slots().version() && keyspace.transactions().isEmpty()) {
             return false;
         }
         int slot = CommandSlots.barred(Commands.TABLE, run, keyspace, version);
         if (slot != CommandSlots.HERE) {
-            boolean lent = keyspace.loans().isLent(slot);
-            request.notExecuted(lent ? new Refusal.Busy(HeldBack.LENT) : new Refusal.Moving(slot), asked);
+            boolean lent = keyspace.transactions().isLocked(slot);
+            request.notExecuted(lent ? new Refusal.Busy(SlotLockQueue.LENT) : new Refusal.Moving(slot), asked);
         }
         return slot != CommandSlots.HERE;
     }

@@ -16,7 +16,7 @@ public final class Removals implements KeyspaceListener {
     private final Set<String> failed = new HashSet<>();
     private KeyEventSink events = KeyEventSink.NONE;
     private boolean answers;
-    private @Nullable Onlooker onlooker;
+    private @Nullable ApplyListener applyListener;
     private long expiredKeys;
     private long evictedKeys;
     private long freedLater;
@@ -31,8 +31,8 @@ public final class Removals implements KeyspaceListener {
         answers = value;
     }
 
-    void onlooker(@Nullable Onlooker by) {
-        onlooker = by;
+    void applyListener(@Nullable ApplyListener by) {
+        applyListener = by;
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class Removals implements KeyspaceListener {
         expiredKeys++;
         announce('x', "expired", database, key);
         invalidate(key);
-        tell(database, key);
+        notifyListeners(database, key);
     }
 
     @Override
@@ -48,15 +48,15 @@ public final class Removals implements KeyspaceListener {
         announce('h', "hexpired", database, key);
         announce('g', "del", database, key);
         invalidate(key);
-        tell(database, key);
+        notifyListeners(database, key);
     }
 
     @Override
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
         announce('h', "hexpired", database, key);
         invalidate(key);
-        if (onlooker != null) {
-            onlooker.fieldsExpired(database, key, fields);
+        if (applyListener != null) {
+            applyListener.fieldsExpired(database, key, fields);
         }
     }
 
@@ -64,7 +64,7 @@ public final class Removals implements KeyspaceListener {
     public void evicted(int database, byte[] key) {
         evictedKeys++;
         announce('e', "evicted", database, key);
-        tell(database, key);
+        notifyListeners(database, key);
     }
 
     private void announce(char type, String event, int database, byte[] key) {
@@ -79,9 +79,9 @@ public final class Removals implements KeyspaceListener {
         }
     }
 
-    private void tell(int database, byte[] key) {
-        if (onlooker != null) {
-            onlooker.removed(database, key);
+    private void notifyListeners(int database, byte[] key) {
+        if (applyListener != null) {
+            applyListener.removed(database, key);
         }
     }
 

@@ -68,11 +68,11 @@ public final class ScriptVerdicts {
     /** An entry is committed; its turn has not come. */
     public void committed(ByteBuffer entry) {
         if (EntryReader.isVerdict(entry)) {
-            hear(entry);
+            onEntry(entry);
         }
     }
 
-    private synchronized void hear(ByteBuffer entry) {
+    private synchronized void onEntry(ByteBuffer entry) {
         if (isRead(entry)) {
             var _ = heard.putIfAbsent(asked(), args.copy(3));
             notifyAll();

@@ -4,7 +4,7 @@ import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.figure.HeapRoom;
+import dev.balsa.proxy.figure.FreeHeap;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
@@ -211,7 +211,7 @@ final class ScriptWatch {
     /** Whether a script that has asked for memory so many times gets so many bytes more: the leader's heap says it. */
     boolean mayGrow(RunningScript running, long times, long bytes) {
         return ScriptVerdicts.isGo(
-                answer(running, -times, () -> ScriptVerdicts.word(HeapRoom.has(bytes))));
+                answer(running, -times, () -> ScriptVerdicts.word(FreeHeap.has(bytes))));
     }
 
     private void say(RunningScript running, boolean mayWrite) {
@@ -234,7 +234,7 @@ final class ScriptWatch {
      * Whether a request has come in the middle of a script, and is dealt with; {@code later} takes it when that is
      * over.
      */
-    boolean takes(Request request, Args args, BiConsumer<Request, Args> later) {
+    boolean tryIntercept(Request request, Args args, BiConsumer<Request, Args> later) {
         RunningScript running = script;
         if (running == null) {
             return false;
@@ -242,7 +242,7 @@ final class ScriptWatch {
         String name = request.spec().name();
         boolean function = running.isFunction();
         if (function && name.equals("function|stats")) {
-            tell(running, request);
+            replyWithStatus(running, request);
         } else if (name.equals(function ? "function|kill" : "script|kill")) {
             end(running, request);
         } else if (busy) {
@@ -274,7 +274,7 @@ final class ScriptWatch {
         }
     }
 
-    private void tell(RunningScript running, Request request) {
+    private void replyWithStatus(RunningScript running, Request request) {
         RespWriter reply = new RespWriter(256).protocol(request.protocol());
         reply.map(2);
         reply.bulk("running_script");

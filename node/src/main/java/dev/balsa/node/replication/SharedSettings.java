@@ -90,7 +90,7 @@ public final class SharedSettings {
     }
 
     /** Whether it was one, and what the log says is in force now. */
-    static boolean takes(CommandSpec spec, Call call) {
+    static boolean tryApply(CommandSpec spec, Call call) {
         if (!isOne(spec)) {
             return false;
         }

@@ -2,7 +2,7 @@ package dev.balsa.node.replication;
 
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.held.HeldBack;
+import dev.balsa.node.held.SlotLockQueue;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
@@ -45,7 +45,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private final ReadRounds reads;
     private final WaitingClients blocked;
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
-    private final Flights inFlight;
+    private final InFlightProposals inFlight;
     private final Runnable flush = this::flush;
     private @Nullable RaftGroup raft;
     private long waitingBytes;
@@ -57,11 +57,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private final LongWrites longWrites;
     private final Eviction eviction;
     private final Refusals refusals;
-    private final EntryForm form;
-    private final GroupOnlookers onlookers;
+    private final FeatureGate form;
+    private final ApplyListeners applyListeners;
     private final SharedSettings.OnTheWay settings = new SharedSettings.OnTheWay();
     private final ScriptWatch watch;
-    private final HeldBack held;
+    private final SlotLockQueue held;
     private Runnable onChange = () -> {};
     /** Nothing is proposed while this is there; done when nothing is in flight. */
     private @Nullable CompletableFuture<Void> quiet;
@@ -79,7 +79,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         this.clock = new LogClock(environment.wallMillis(), runner::nanos);
         this.seeds = new SeedSequence(seed);
         this.applied = new ApplyQueue(loop, config.applyQueueMaxBytes());
-        this.inFlight = new Flights(loop, applied, runner::nanos, new FlightsOwner());
+        this.inFlight = new InFlightProposals(loop, applied, runner::nanos, new ProposalOwner());
         this.watch = new ScriptWatch(loop, environment, clock, seeds, applied);
         runner.watch(watch);
         this.reads = new ReadRounds(applied, runner, batches, seeds, this);
@@ -87,11 +87,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         runner.onWaiting(blocked::began);
         this.timer = new HousekeepingTimer(loop, () -> watch.isRunning() ? 0 : keepHouse());
         this.housekeeping = new Housekeeping(loop, runner, timer, watch::isRunning);
-        this.form = new EntryForm(runner, applied, environment);
+        this.form = new FeatureGate(runner, applied, environment);
         this.longWrites = new LongWrites(new LongWritesOwner(), applied, runner, clock, seeds);
         this.eviction = new Eviction(seeds, loop, environment, this);
-        this.onlookers = new GroupOnlookers(runner);
-        this.held = new HeldBack(loop, () -> keyspace().loans(), config.waitingMaxBytes(), this::accept);
+        this.applyListeners = new ApplyListeners(runner);
+        this.held = new SlotLockQueue(loop, () -> keyspace().transactions(), config.waitingMaxBytes(), this::accept);
         runner.longReplies().onEnd(() -> housekeeping.schedule(true));
     }
 
@@ -109,11 +109,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     }
 
     /** Who follows what becomes of the data; on the loop. */
-    public GroupOnlookers onlookers() {
-        return onlookers;
+    public ApplyListeners applyListeners() {
+        return applyListeners;
     }
 
-    EntryForm form() {
+    FeatureGate form() {
         return form;
     }
 
@@ -175,7 +175,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     }
 
     /** What waits for keys on loan; on the loop. */
-    public HeldBack held() {
+    public SlotLockQueue held() {
         return held;
     }
 
@@ -186,7 +186,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     private void accept(Request request, Args args) {
         // What a follower knows of loans may be old: who wants the leader is sent there at once.
         boolean served = leads || request.followerMayServe();
-        if (watch.takes(request, args, this::accept) || served && held.takes(request, args)) {
+        if (watch.tryIntercept(request, args, this::accept) || served && held.tryIntercept(request, args)) {
             return;
         }
         timer.changed();
@@ -209,9 +209,9 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             refuseNotLeader(request, args);
         } else if (bytes > config.commandMaxBytes()) {
             Refusals.tooLong(request, bytes, config.commandMaxBytes());
-        } else if (Refusals.isElsewhere(request, args, args, keyspace(), 0)) {
+        } else if (Refusals.rejectIfNotOwned(request, args, args, keyspace(), 0)) {
             return;
-        } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.makesRoom()) {
+        } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             Refusals.error(request, environment.outOfMemory());
         } else if (waitingBytes + (bytes > LongWrites.WHOLE_MAX_BYTES ? 0 : bytes) > config.waitingMaxBytes()) {
             request.notExecuted(new Refusal.Busy("too many writes are waiting for the log"), args);
@@ -233,7 +233,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     private void acceptRead(Request request, Args args) {
         if (leads && (request.followsWrite() || eviction.isAwaited(request) || log().leadsAlone() && ScriptReach.mayTakeLong(request.spec()))) {
-            batchWithRoom(args.end() - args.start()).addRead(request, args);
+            openBatch(args.end() - args.start()).addRead(request, args);
             scheduleFlush();
         } else if (leads && log().leadsAlone()) {
             // In a group of one, everything acknowledged has been applied: a read runs at once.
@@ -266,11 +266,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     public void write(Request request, Args args) {
         int bytes = args.end() - args.start();
         waitingBytes += bytes;
-        batchWithRoom(bytes).addWrite(request, args);
+        openBatch(bytes).addWrite(request, args);
         scheduleFlush();
     }
 
-    private Batch batchWithRoom(int bytes) {
+    private Batch openBatch(int bytes) {
         Batch last = waiting.peekLast();
         if (last == null || last.size() >= config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > config.entryMaxBytes()) {
@@ -341,7 +341,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     public void readMetDueKey(Request request, Args args) {
         Batch again = batches.take();
         again.addRead(request, args);
-        Flights.Flight next = inFlight.first();
+        InFlightProposals.Entry next = inFlight.first();
         if (next == null || !request.followsWrite() && next.millis < clock.nowMillis()) {
             again.tick();
             waiting.addFirst(again);
@@ -355,7 +355,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     /** The committed entry {@code index}, in order, on the loop. */
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
-        Flights.Flight flight = inFlight.take(data, proposal);
+        InFlightProposals.Entry flight = inFlight.take(data, proposal);
         if (flight != null) {
             runner.beginEntry(term, data);
             reads.answer(flight.readsBefore);
@@ -366,16 +366,16 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             settings.applied(proposal);
             if (proposal instanceof LongWrites.Part part) {
                 part.applied();
-                tellIfQuiet();
+                signalIfQuiescent();
             }
         }
         watch.verdicts().applied(data);
-        runner.longReplies().limit(keyspace().space().heldBackBytes() + keyspace().strings().heldBackBytes());
+        runner.longReplies().limit(keyspace().space().deferredBytes() + keyspace().strings().deferredBytes());
         clock.applied(runner.logMillis());
         timer.changed();
         eviction.evictMore();
-        blocked.look();
-        held.look();
+        blocked.tick();
+        held.onApplied();
         housekeeping.schedule(keyspace().reclaim(1));
         scheduleFlushIfNeeded();
     }
@@ -387,7 +387,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
      */
     void quiesce(CompletableFuture<Void> done) {
         quiet = done;
-        tellIfQuiet();
+        signalIfQuiescent();
     }
 
     /** Ends {@link #quiesce}. On the loop. */
@@ -397,7 +397,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         scheduleFlushIfNeeded();
     }
 
-    private void tellIfQuiet() {
+    private void signalIfQuiescent() {
         if (quiet != null && inFlight.isEmpty() && !longWrites.inFlight()) {
             quiet.complete(null);
         }
@@ -437,11 +437,11 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         longWrites.stop(why);
         held.refuseAll();
         form.stop();
-        tellIfQuiet();
+        signalIfQuiescent();
     }
 
     /** What becomes of entries that the log gives up. */
-    private final class FlightsOwner implements Flights.Owner {
+    private final class ProposalOwner implements InFlightProposals.Owner {
         @Override
         public void landed(List<ReadRound> readsBefore, RaftFailure failure) {
             for (ReadRound round : readsBefore) {
@@ -451,12 +451,12 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
                     batches.giveBack(round.reads);
                 }
             }
-            tellIfQuiet();
+            signalIfQuiescent();
             scheduleFlushIfNeeded();
         }
 
         @Override
-        public void failed(Flights.Flight flight, RaftFailure failure) {
+        public void failed(InFlightProposals.Entry flight, RaftFailure failure) {
             refusals.all(flight.batch, flight.data, failure);
             ended(flight.batch);
         }
@@ -469,7 +469,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         if (longWrite != null) {
             longWrites.ended(longWrite);
         }
-        tellIfQuiet();
+        signalIfQuiescent();
     }
 
     private void scheduleFlushIfNeeded() {
@@ -507,13 +507,13 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         tickIfDue();
         eviction.evictMore();
         onChange.run();
-        long deadline = leads && housekeeping.isActive() ? keyspace().nextDeadlineMillis() : HousekeepingTimer.NEVER;
+        long deadline = leads && housekeeping.isActive() ? keyspace().nextExpiryMillis() : HousekeepingTimer.NEVER;
         return deadline == HousekeepingTimer.NEVER ? HousekeepingTimer.NEVER : Math.max(0, deadline - clock.nowMillis());
     }
 
     /** Moves log time on if a key is due and no write does it anyway. */
     void tickIfDue() {
-        if (leads && housekeeping.isActive() && keyspace().nextDeadlineMillis() <= clock.nowMillis()) {
+        if (leads && housekeeping.isActive() && keyspace().nextExpiryMillis() <= clock.nowMillis()) {
             tick();
         }
         housekeeping.schedule(false);
@@ -561,13 +561,13 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     /** What the writes that go in parts need of the group. */
     private final class LongWritesOwner implements LongWrites.Owner {
         @Override
-        public EntryForm form() {
+        public FeatureGate form() {
             return form;
         }
 
         @Override
         public @Nullable RaftGroup openLog() {
-            tellIfQuiet(); // What was on its way may have ended just now.
+            signalIfQuiescent(); // What was on its way may have ended just now.
             return leads && quiet == null ? raft : null;
         }
 

@@ -37,7 +37,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final long snapshotBytesPerSecondMax;
     private final Views views;
     private final SavedState saved;
-    private final LeaderHeard leaders;
+    private final LeaderListener leaders;
     private final String self;
     private final Lookahead lookahead = new Lookahead();
     private volatile long term;
@@ -57,15 +57,15 @@ public final class SlotGroupStateMachine implements StateMachine {
             SnapshotTrigger trigger,
             Views views,
             SavedState saved,
-            LeaderHeard leaders,
+            LeaderListener leaders,
             String self,
             Consumer<Throwable> onFailure) {}
 
     /** Hears who leads this group. Thread-safe. */
     @FunctionalInterface
-    public interface LeaderHeard {
+    public interface LeaderListener {
         /** @param raftAddress empty: nobody is known to */
-        void heard(long term, String raftAddress);
+        void onLeader(long term, String raftAddress);
     }
 
     public SlotGroupStateMachine(SlotGroup group, SlotGroupConfig config, Parts parts) {
@@ -111,8 +111,8 @@ public final class SlotGroupStateMachine implements StateMachine {
     }
 
     @Override
-    public boolean hasRoom(int entries, long bytes) {
-        return queue.hasRoom(entries, bytes);
+    public boolean hasCapacity(int entries, long bytes) {
+        return queue.hasCapacity(entries, bytes);
     }
 
     @Override
@@ -198,7 +198,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         queue.put(0, () -> {
             LOG.info("group {}: leads in term {}", group.name(), newTerm);
             group.leaderStart();
-            leaders.heard(newTerm, self);
+            leaders.onLeader(newTerm, self);
         });
     }
 
@@ -207,7 +207,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         queue.put(0, () -> {
             LOG.info("group {}: leads no longer: {}", group.name(), reason);
             group.leaderStop();
-            leaders.heard(term, "");
+            leaders.onLeader(term, "");
         });
     }
 
@@ -215,7 +215,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     public void following(String leader, long newTerm) {
         queue.put(0, () -> {
             LOG.info("group {}: follows {} in term {}", group.name(), leader, newTerm);
-            leaders.heard(newTerm, leader);
+            leaders.onLeader(newTerm, leader);
         });
     }
 

@@ -7,12 +7,12 @@ import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
-import dev.balsa.node.engine.shared.ClusterState;
-import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.ClusterMetadata;
+import dev.balsa.node.engine.shared.ClusterSpec;
 import dev.balsa.node.engine.shared.LongCommand;
+import dev.balsa.node.engine.shared.RestartLease;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.node.engine.shared.SharedUsers;
-import dev.balsa.node.engine.shared.StopLease;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -56,14 +56,14 @@ public final class SnapshotFiles {
         if (view.waiters().length > 0) {
             fields.put(WAITERS, view.waiters());
         }
-        ClusterState cluster = view.cluster();
+        ClusterMetadata cluster = view.cluster();
         if (cluster.users().version() > 0) {
             fields.put(USERS, cluster.users().toBytes());
         }
         if (cluster.map().epoch() > 0) {
             fields.put(MAP, cluster.map().bytes());
         }
-        if (!cluster.stopLease().equals(StopLease.NONE)) {
+        if (!cluster.stopLease().equals(RestartLease.NONE)) {
             fields.put(STOP_LEASE, cluster.stopLease().toBytes());
         }
         if (cluster.groups().version() > 0) {
@@ -75,11 +75,11 @@ public final class SnapshotFiles {
         if (view.slots().length > 0) {
             fields.put(SLOTS, view.slots());
         }
-        if (view.senders().length > 0) {
-            fields.put(SENDERS, view.senders());
+        if (view.sessions().length > 0) {
+            fields.put(SENDERS, view.sessions());
         }
-        if (view.loans().length > 0) {
-            fields.put(LOANS, view.loans());
+        if (view.transactions().length > 0) {
+            fields.put(LOANS, view.transactions());
         }
         putScriptState(view, fields);
         try (FileChannel channel = FileChannel.open(
@@ -164,15 +164,15 @@ public final class SnapshotFiles {
                 SharedMap map = new SharedMap(ClusterMapCodec.decode(value).epoch(), value);
                 keyspace.cluster(keyspace.cluster().with(map));
             } else if (name.equals(STOP_LEASE)) {
-                keyspace.cluster(keyspace.cluster().with(StopLease.of(value)));
+                keyspace.cluster(keyspace.cluster().with(RestartLease.of(value)));
             } else if (name.equals(GROUPS)) {
-                keyspace.cluster(keyspace.cluster().with(GroupPlan.of(value)));
+                keyspace.cluster(keyspace.cluster().with(ClusterSpec.of(value)));
             } else if (name.equals(SOURCE)) {
                 keyspace.source().restore(value);
             } else if (name.equals(SENDERS)) {
-                keyspace.senders().restore(value);
+                keyspace.sessions().restore(value);
             } else if (name.equals(LOANS)) {
-                keyspace.loans().restore(value);
+                keyspace.transactions().restore(value);
             } else if (name.equals(AS_7_2)) {
                 keyspace.scripts().seeAs72();
             } else if (name.equals(LEVEL_3)) {

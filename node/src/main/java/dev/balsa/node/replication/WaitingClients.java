@@ -68,7 +68,7 @@ final class WaitingClients {
     }
 
     /** Requests may have begun to wait, or time has passed. */
-    void look() {
+    void tick() {
         if (runner.waiting() > 0) {
             arm();
         }
@@ -76,7 +76,7 @@ final class WaitingClients {
 
     /** A request has begun to wait; it may have been unblocked before it did. */
     void began(Request request) {
-        look();
+        tick();
         request.waits();
         if (request.unblocked() != null) {
             unblock(request);
@@ -141,7 +141,7 @@ final class WaitingClients {
             // What is on its way looks again when it is applied.
             owner.tick();
         } else {
-            look();
+            tick();
         }
     }
 

@@ -82,7 +82,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
         Waiting waiting = requests.get(waiter.id());
         // The front behind a link that numbers its writes has it wait at the next leader.
         if (waiting == null
-                || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sender() == 0)) {
+                || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sessionId() == 0)) {
             answer(waiter, false, reply);
             return;
         }

@@ -119,7 +119,7 @@ final class AofRun {
         if (command == null) {
             throw in.problem("unknown command '" + shown(words) + "'");
         }
-        if (command.isElsewhere()) {
+        if (command.rejectIfNotOwned()) {
             return; // It changes no data.
         }
         if (!command.spec().accepts(words.count())) {

@@ -69,7 +69,7 @@ public record ContentDigest(long high, long low, long keys) {
             visitor.accept(new KeyDigest(() -> "'" + KeyDigest.shown(key) + "' in database " + database,
                     Slots.slot(key, 0, key.length), entry.type().shown(), bytes(key) + database,
                     new Value(entry, exact, true, snapshot.logMillis()).hash(),
-                    exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis())));
+                    exact ? entry.expireAtMillis() : Long.signum(entry.expireAtMillis())));
         });
     }
 
@@ -84,7 +84,7 @@ public record ContentDigest(long high, long low, long keys) {
     }
 
     private static long hash(int database, byte[] key, EntryView entry, boolean exact, long now) {
-        long deadline = exact ? entry.deadlineMillis() : Long.signum(entry.deadlineMillis());
+        long deadline = exact ? entry.expireAtMillis() : Long.signum(entry.expireAtMillis());
         long state = fold(P0 ^ database, P1 ^ entry.type().ordinal());
         state = fold(fold(state ^ deadline, P2) ^ bytes(key), P1);
         return fold(state ^ new Value(entry, exact, false, now).hash(), P0);
@@ -202,11 +202,12 @@ public record ContentDigest(long high, long low, long keys) {
             if (entry.isLarge()) {
                 LargeHash hash = (LargeHash) entry.large();
                 hash.table().forEach(
-                        field -> field(text(hash.name(field, view)), text(hash.value(field, view)), hash.deadline(field)));
+                        field -> field(text(hash.name(field, view)), text(hash.value(field, view)),
+                                hash.expireAt(field)));
                 return;
             }
             PackedFields pack = new PackedFields(entry.segment());
-            boolean timed = entry.hasFieldDeadlines();
+            boolean timed = entry.hasFieldExpiry();
             long end = entry.valueOffset() + entry.valueLength();
             for (long p = entry.valueOffset() + (timed ? OWN_DEADLINE_BYTES : 0); p < end;
                     p = pack.next(p, timed ? 3 : 2)) {

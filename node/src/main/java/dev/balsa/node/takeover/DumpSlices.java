@@ -19,17 +19,17 @@ public final class DumpSlices {
 
     /** Takes some of the keys. */
     @FunctionalInterface
-    public interface Taker {
+    public interface SliceConsumer {
         /** @param view of these keys, also those that are due, and of all functions; closed by who gives it */
         void take(Snapshot view) throws IOException;
     }
 
     /** Gives all keys of a file, some at a time; functions come with the first ones. */
-    public static void read(Path file, RedisData.Hearer hearer, Taker taker) throws IOException {
+    public static void read(Path file, RedisData.Listener listener, SliceConsumer taker) throws IOException {
         try (Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             keyspace.timeOfLoading(0);
-            RdbReader.loadSlices(channel, keyspace, new Head(file, hearer), () -> {
+            RdbReader.loadSlices(channel, keyspace, new Head(file, listener), () -> {
                 try (Snapshot view = keyspace.snapshot()) {
                     taker.take(view);
                 } catch (IOException e) {
@@ -41,20 +41,20 @@ public final class DumpSlices {
         }
     }
 
-    private record Head(Path file, RedisData.Hearer hearer) implements RdbListener {
+    private record Head(Path file, RedisData.Listener listener) implements RdbListener {
         @Override
         public void field(String name, byte[] value) {
-            hearer.field(name, value);
+            listener.field(name, value);
         }
 
         @Override
         public void moved(long bytes, long keys) {
-            hearer.moved(file, bytes);
+            listener.moved(file, bytes);
         }
 
         @Override
-        public void mended(String what) {
-            hearer.odd(what);
+        public void repaired(String what) {
+            listener.odd(what);
         }
     }
 }

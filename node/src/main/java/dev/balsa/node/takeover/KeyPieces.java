@@ -146,8 +146,8 @@ public final class KeyPieces {
             Batch batch = new Batch(out);
             batch.size = ANY_SIZE; // a field whose time is over goes at once
             hash.table().forEach(field -> {
-                if (hash.deadline(field) != 0) {
-                    batch.add(word("HPEXPIREAT"), name, word(Long.toString(hash.deadline(field))), word("FIELDS"),
+                if (hash.expireAt(field) != 0) {
+                    batch.add(word("HPEXPIREAT"), name, word(Long.toString(hash.expireAt(field))), word("FIELDS"),
                             word("1"), hash.name(field, view).copy());
                 }
             });

@@ -5,7 +5,7 @@ import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.shared.ClusterState;
+import dev.balsa.node.engine.shared.ClusterMetadata;
 import dev.balsa.node.engine.shared.LongCommand;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
@@ -29,32 +29,32 @@ final class PassingView implements Snapshot {
     private final NamedKeys named;
     private final Snapshot held;
     private final long[] sizes;
-    private final long[] sizesWithDeadline;
+    private final long[] sizesWithExpiry;
 
     /**
      * Reads the dump once, so that what is wrong with it is known.
      *
      * @param keyspace empty; then has what changes
      */
-    PassingView(Path dump, NamedKeys named, RedisData changes, Keyspace keyspace, RedisData.Hearer hearer)
+    PassingView(Path dump, NamedKeys named, RedisData changes, Keyspace keyspace, RedisData.Listener listener)
             throws IOException {
         this.dump = dump;
         this.named = named;
         sizes = new long[keyspace.databases()];
-        sizesWithDeadline = new long[sizes.length];
+        sizesWithExpiry = new long[sizes.length];
         keyspace.timeOfLoading(0);
-        DumpSlices.read(dump, hearer, view -> {
+        DumpSlices.read(dump, listener, view -> {
             view.scripts().libraries().values().forEach(keyspace.scripts()::library);
             view.forEach((database, entry) -> {
                 if (isNamed(entry)) {
                     hold(keyspace, database, entry);
                 } else {
                     sizes[database]++;
-                    sizesWithDeadline[database] += entry.deadlineMillis() == 0 ? 0 : 1;
+                    sizesWithExpiry[database] += entry.expireAtMillis() == 0 ? 0 : 1;
                 }
             });
         });
-        changes.load(keyspace, hearer);
+        changes.load(keyspace, listener);
         keyspace.time(0, 0);
         held = keyspace.snapshot();
     }
@@ -67,7 +67,7 @@ final class PassingView implements Snapshot {
     static void hold(Keyspace keyspace, int database, EntryView entry) {
         byte[] key = new byte[entry.keyLength()];
         MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
-        Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.deadlineMillis())),
+        Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
                 DumpPayload.dump(entry), word("ABSTTL"));
         RespWriter reply = new RespWriter(64);
         var command = Commands.TABLE.find(restore);
@@ -87,7 +87,7 @@ final class PassingView implements Snapshot {
     @Override
     public void forEach(Visitor visitor) {
         try {
-            DumpSlices.read(dump, RedisData.Hearer.NONE, view -> view.forEach((database, entry) -> {
+            DumpSlices.read(dump, RedisData.Listener.NONE, view -> view.forEach((database, entry) -> {
                 if (!isNamed(entry)) {
                     visitor.visit(database, entry);
                 }
@@ -109,8 +109,8 @@ final class PassingView implements Snapshot {
     }
 
     @Override
-    public long sizeWithDeadline(int database) {
-        return sizesWithDeadline[database] + held.sizeWithDeadline(database);
+    public long sizeWithExpiry(int database) {
+        return sizesWithExpiry[database] + held.sizeWithExpiry(database);
     }
 
     // -- what no file has beside its keys -------------------------------------------------------------------------
@@ -136,12 +136,12 @@ final class PassingView implements Snapshot {
     }
 
     @Override
-    public boolean nobodyWaits() {
-        return held.nobodyWaits();
+    public boolean hasNoWaiters() {
+        return held.hasNoWaiters();
     }
 
     @Override
-    public ClusterState cluster() {
+    public ClusterMetadata cluster() {
         return held.cluster();
     }
 
@@ -156,13 +156,13 @@ final class PassingView implements Snapshot {
     }
 
     @Override
-    public byte[] senders() {
-        return held.senders();
+    public byte[] sessions() {
+        return held.sessions();
     }
 
     @Override
-    public byte[] loans() {
-        return held.loans();
+    public byte[] transactions() {
+        return held.transactions();
     }
 
     @Override

@@ -37,9 +37,9 @@ public final class RedisData {
     }
 
     /** Hears what there is to say while files are read. */
-    public interface Hearer {
+    public interface Listener {
         /** Of one who has heard it all before. */
-        Hearer NONE = new Hearer() {
+        Listener NONE = new Listener() {
             @Override
             public void odd(String line) {}
 
@@ -211,8 +211,8 @@ public final class RedisData {
      *
      * @throws IOException naming the file and the byte; the keyspace is to be thrown away
      */
-    public void load(Keyspace keyspace, Hearer hearer) throws IOException {
-        Odd odd = new Odd(hearer);
+    public void load(Keyspace keyspace, Listener listener) throws IOException {
+        Odd odd = new Odd(listener);
         AofRun run = new AofRun(keyspace, odd::add, times);
         keyspace.timeOfLoading(System.currentTimeMillis());
         for (Path file : files) {
@@ -235,7 +235,7 @@ public final class RedisData {
                 return;
             }
         }
-        long cut = run.run(new AofReader(file, channel, from), (offset, commands) -> odd.hearer.moved(file, offset));
+        long cut = run.run(new AofReader(file, channel, from), (offset, commands) -> odd.listener.moved(file, offset));
         if (cut >= 0) {
             String what = file + " ends within a command or transaction that begins at byte " + cut;
             if (!file.equals(files.getLast())) {
@@ -247,22 +247,22 @@ public final class RedisData {
 
     /** Passes on the first lines, and then says how many there were. */
     private static final class Odd {
-        private final Hearer hearer;
+        private final Listener listener;
         private long lines;
 
-        Odd(Hearer hearer) {
-            this.hearer = hearer;
+        Odd(Listener listener) {
+            this.listener = listener;
         }
 
         void add(String line) {
             if (++lines <= ODD_MAX) {
-                hearer.odd(line);
+                listener.odd(line);
             }
         }
 
         void end() {
             if (lines > ODD_MAX) {
-                hearer.odd("... and " + (lines - ODD_MAX) + " more like these, " + lines + " in all");
+                listener.odd("... and " + (lines - ODD_MAX) + " more like these, " + lines + " in all");
             }
         }
     }
@@ -279,16 +279,16 @@ public final class RedisData {
 
         @Override
         public void field(String name, byte[] value) {
-            odd.hearer.field(name, value);
+            odd.listener.field(name, value);
         }
 
         @Override
         public void moved(long bytes, long keys) {
-            odd.hearer.moved(file, bytes);
+            odd.listener.moved(file, bytes);
         }
 
         @Override
-        public void mended(String what) {
+        public void repaired(String what) {
             odd.add(file + ": " + what);
         }
     }

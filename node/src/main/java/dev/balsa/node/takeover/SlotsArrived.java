@@ -35,7 +35,7 @@ public record SlotsArrived(long millis, List<SlotRange> slots) {
     void run(Keyspace keyspace) {
         for (int i = 0; i < keyspace.databases(); i++) {
             Database database = keyspace.database(i);
-            if (database.sizeWithDeadline() + database.sizeWithFieldDeadlines() > 0) {
+            if (database.sizeWithExpiry() + database.sizeWithFieldExpiry() > 0) {
                 for (SlotRange range : slots) {
                     for (int slot = range.first(); slot <= range.last(); slot++) {
                         SlotsEmptied.keys(database, slot, Integer.MAX_VALUE).forEach(key -> expire(database, key));
@@ -47,12 +47,12 @@ public record SlotsArrived(long millis, List<SlotRange> slots) {
 
     private void expire(Database database, byte[] key) {
         int ref = database.find(key, 0, key.length);
-        long expiry = database.deadlineMillis(ref);
+        long expiry = database.expireAtMillis(ref);
         if (expiry != 0 && expiry <= millis) {
             database.remove(key, 0, key.length);
         } else if (database.type(ref) == ValueType.HASH) {
             Hashes hashes = database.hashes();
-            hashes.removeExpired(key, hashes.namesWithDeadline(ref), millis);
+            hashes.removeExpired(key, hashes.namesWithExpiry(ref), millis);
         }
     }
 }

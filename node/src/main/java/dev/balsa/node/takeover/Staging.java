@@ -36,18 +36,18 @@ public final class Staging implements AutoCloseable {
     }
 
     /** Reads everything. What died of its deadline is left out. */
-    public static Staging load(RedisData data, RedisData.Hearer hearer) throws IOException {
-        return at(data, hearer, System.currentTimeMillis());
+    public static Staging load(RedisData data, RedisData.Listener listener) throws IOException {
+        return at(data, listener, System.currentTimeMillis());
     }
 
     /** As {@link #load}, with what has died by another time. */
-    public static Staging at(RedisData data, RedisData.Hearer hearer, long now) throws IOException {
+    public static Staging at(RedisData data, RedisData.Listener listener, long now) throws IOException {
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
         boolean loaded = false;
         try {
-            data.load(keyspace, hearer);
+            data.load(keyspace, listener);
             keyspace.time(now, now);
-            while (keyspace.nextDeadlineMillis() <= now) {
+            while (keyspace.nextExpiryMillis() <= now) {
                 keyspace.removeDue(Integer.MAX_VALUE);
             }
             Staging staging = new Staging(data, keyspace);
@@ -64,7 +64,7 @@ public final class Staging implements AutoCloseable {
      * Reads everything, also what is due: whoever wrote it may have prolonged it since. Of a dump with changes behind
      * it, only keys that change need memory.
      */
-    public static Staging whole(RedisData data, RedisData.Hearer hearer) throws IOException {
+    public static Staging whole(RedisData data, RedisData.Listener listener) throws IOException {
         Path base = data.base();
         NamedKeys named = base == null ? null : NamedKeys.in(data.changes().files());
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
@@ -72,11 +72,11 @@ public final class Staging implements AutoCloseable {
         try {
             if (base != null && named != null) {
                 Staging passing = new Staging(data, keyspace,
-                        new PassingView(base, named, data.changes(), keyspace, hearer));
+                        new PassingView(base, named, data.changes(), keyspace, listener));
                 loaded = true;
                 return passing;
             }
-            data.load(keyspace, hearer);
+            data.load(keyspace, listener);
             keyspace.time(0, 0);
             Staging staging = new Staging(data, keyspace);
             loaded = true;

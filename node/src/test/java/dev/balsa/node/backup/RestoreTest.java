@@ -94,7 +94,7 @@ class RestoreTest {
         assertThat(balsa("restore", all.toArray(String[]::new))).as(said::toString).isZero();
         Map<String, String> keys = new TreeMap<>();
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
-            RedisData.at(file).load(keyspace, RedisData.Hearer.NONE);
+            RedisData.at(file).load(keyspace, RedisData.Listener.NONE);
             Database database = keyspace.database(0);
             for (String name : List.of("a", "b", "c", "h", "user:1")) {
                 byte[] key = name.getBytes(StandardCharsets.US_ASCII);
@@ -111,7 +111,7 @@ class RestoreTest {
         StringBuilder text = new StringBuilder();
         for (byte name : new byte[] {'f', 'g'}) {
             if (database.hashes().find(ref, new byte[] {name}, 0, 1)) {
-                long expiry = database.hashes().deadline();
+                long expiry = database.hashes().expireAt();
                 text.append((char) name).append('=')
                         .append(new String(database.hashes().value().copy(), StandardCharsets.US_ASCII))
                         .append(expiry == 0 ? "" : "@" + (expiry - START)).append(';');

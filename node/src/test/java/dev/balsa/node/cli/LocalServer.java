@@ -8,14 +8,14 @@ import org.awaitility.Awaitility;
 
 /** Talks to servers of this machine, Balsa or redis-server. Functions. */
 final class LocalServer {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private LocalServer() {}
 
     /** A connection, as soon as a server answers there that has a leader. */
     static RespClient connect(int port) {
-        return Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
             // Not PING, which a node answers that nobody leads yet: its writes would wait, and be refused in the end.
             client.ask("DBSIZE");

@@ -34,7 +34,7 @@ import picocli.CommandLine;
 /** {@code balsa log} on logs of our own making and of a real node; what is exported is loaded by redis-server. */
 @Integration
 class LogCommandTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long HOUR = 3_600_000;
 
     /** Log time begins an hour ago: what dies within the next hours is alive for a redis-server of today. */
@@ -187,7 +187,7 @@ class LogCommandTest {
             client.ask("SET", "dies", "1", "PXAT", Long.toString(System.currentTimeMillis() + 200));
             client.ask("SAVE");
             client.ask("INCR", "old");
-            Awaitility.await().atMost(PATIENCE).until(() -> number(client, "EXISTS", "dies") == 0);
+            Awaitility.await().atMost(TIMEOUT).until(() -> number(client, "EXISTS", "dies") == 0);
             client.ask("INCR", "dies");
             client.ask("SELECT", "2");
             client.ask("SET", "new", "3");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What {@code balsa migrate} refuses, and how it says so. */
 @Integration
 class MigrateSafetyTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String[] QUICK = {"--repl-diskless-sync-delay", "0"};
 
     private final StringWriter output = new StringWriter();
@@ -62,9 +62,9 @@ class MigrateSafetyTest {
                 first.call(line);
             }
             second.call("REPLICAOF 127.0.0.1 " + primary.port());
-            await().atMost(PATIENCE).until(() -> second.call("EXISTS a").equals(":1"));
+            await().atMost(TIMEOUT).until(() -> second.call("EXISTS a").equals(":1"));
             var migration = CompletableFuture.runAsync(() -> migrate(0, url(replica), "--spool", directory.toString()));
-            await().atMost(PATIENCE).until(() -> output.toString().contains("following"));
+            await().atMost(TIMEOUT).until(() -> output.toString().contains("following"));
             for (String line : List.of("PFCOUNT log", "XREADGROUP GROUP g c STREAMS s >", "WAIT 1 10000")) {
                 first.call(line);
             }
@@ -121,7 +121,7 @@ class MigrateSafetyTest {
                     "migrate", url(redis), "--to", "127.0.0.1:" + node.port(), "--spool", directory.toString())
                     .redirectErrorStream(true).redirectOutput(log.toFile()).start();
             try {
-                await().atMost(PATIENCE).untilAsserted(
+                await().atMost(TIMEOUT).untilAsserted(
                         () -> assertThat(Files.readString(log)).containsSubsequence("retry in 2 s", "retry in 4 s"));
             } finally {
                 tool.destroy();

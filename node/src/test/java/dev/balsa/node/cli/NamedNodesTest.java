@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three processes that know each other by names alone, and are restarted under load at other addresses. */
 @Integration
 final class NamedNodesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final List<String> NAMES = List.of("balsa-0", "balsa-1", "balsa-2");
 
@@ -96,14 +96,14 @@ final class NamedNodesTest {
     }
 
     private void awaitYes(int node) throws IOException {
-        assertThat(mayStop(node, "--wait", "" + PATIENCE.toSeconds())).isEqualTo("yes");
+        assertThat(mayStop(node, "--wait", "" + TIMEOUT.toSeconds())).isEqualTo("yes");
     }
 
     /** Asks once more for that node, which renews its minute, and then for the others. */
     private void assertOnlyOneMayStop(int node) {
         AtomicBoolean both = new AtomicBoolean();
         // Again while somebody is so slow that he is taken for dead: then nobody may.
-        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
             long asked = System.nanoTime();
             assertThat(mayStop(node)).isEqualTo("yes");
             String other = mayStop(1 - node);
@@ -116,7 +116,7 @@ final class NamedNodesTest {
     }
 
     private RespClient connect(int node) {
-        return Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             RespClient client = new RespClient(address(node), port, TIMEOUT_MILLIS);
             client.ask("DBSIZE");
             return client;
@@ -147,7 +147,7 @@ final class NamedNodesTest {
                 awaitYes(i);
                 assertOnlyOneMayStop(i);
                 nodes[i].destroy();
-                assertThat(nodes[i].waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(nodes[i].waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 assertThat(nodes[i].exitValue()).isZero();
                 hosts[i] += 10;
                 writeNames();

@@ -134,7 +134,7 @@ class PrometheusTest {
                 if (info(client, "replication").contains("role:master")) {
                     figuresAreThoseRecorded(client, httpPorts.get(i));
                 } else {
-                    RecordedFigures.check("info-replica", RecordedFigures.info(info(client, "replication")));
+                    RecordedMetrics.check("info-replica", RecordedMetrics.info(info(client, "replication")));
                     assertThat(get(httpPorts.get(i), "/metrics")).contains("\nredis_master_link_up 1\n");
                 }
             }
@@ -145,11 +145,11 @@ class PrometheusTest {
         ask(leader, "GET");
         // What the leader knows of others may be a moment old.
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
-                RecordedFigures.check("info", RecordedFigures.info(info(leader, "everything"))));
+                RecordedMetrics.check("info", RecordedMetrics.info(info(leader, "everything"))));
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
-                RecordedFigures.check("metrics", RecordedFigures.metrics(get(http, "/metrics"))));
+                RecordedMetrics.check("metrics", RecordedMetrics.metrics(get(http, "/metrics"))));
         ask(leader, "HELLO", "3");
-        RecordedFigures.check("status", RecordedFigures.reply(leader.ask("BALSA", "STATUS")));
+        RecordedMetrics.check("status", RecordedMetrics.reply(leader.ask("BALSA", "STATUS")));
     }
 
     private static String info(RespClient client, String section) throws IOException {

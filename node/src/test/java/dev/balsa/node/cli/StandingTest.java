@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cli.remote.ClusterReport;
 import dev.balsa.node.cli.remote.NodeReport;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ final class StandingTest {
         ClusterReport all = report(3, 0, 0);
         ClusterMap.Group alone = new ClusterMap.Group(2, List.of(), List.of(NODES.getFirst().id()));
         ClusterReport report = new ClusterReport(new ClusterMap(1, NODES, List.of(alone)), all.answers());
-        assertThat(Standing.objection(report, NODES.get(0))).contains("on no other node");
-        assertThat(Standing.objection(report, NODES.get(1))).isNull();
+        assertThat(ReplicaHealth.objection(report, NODES.get(0))).contains("on no other node");
+        assertThat(ReplicaHealth.objection(report, NODES.get(1))).isNull();
     }
 
     /** Node 1 leads group 2; the lags are those of nodes 2 and 3, -1: down. */
@@ -51,19 +51,19 @@ final class StandingTest {
 
     @Test
     void a_node_may_stop_when_a_majority_of_the_others_has_everything() {
-        assertThat(Standing.objection(report(3, 0, 200), NODES.get(0))).isNull();
-        assertThat(Standing.objection(report(3, 0, 41_000), NODES.get(2))).isNull();
-        assertThat(Standing.objection(report(3, 0, -1), NODES.get(2))).isNull();
-        assertThat(Standing.objection(report(1), NODES.getFirst())).isNull();
+        assertThat(ReplicaHealth.objection(report(3, 0, 200), NODES.get(0))).isNull();
+        assertThat(ReplicaHealth.objection(report(3, 0, 41_000), NODES.get(2))).isNull();
+        assertThat(ReplicaHealth.objection(report(3, 0, -1), NODES.get(2))).isNull();
+        assertThat(ReplicaHealth.objection(report(1), NODES.getFirst())).isNull();
     }
 
     @Test
     void else_the_answer_names_the_group_and_who_is_missing() {
-        assertThat(Standing.objection(report(3, 0, 41_000), NODES.get(1)))
+        assertThat(ReplicaHealth.objection(report(3, 0, 41_000), NODES.get(1)))
                 .isEqualTo("group 2 would be left without a majority: node 3 is 41,000 entries behind");
-        assertThat(Standing.objection(report(3, -1, 0), NODES.get(0)))
+        assertThat(ReplicaHealth.objection(report(3, -1, 0), NODES.get(0)))
                 .isEqualTo("group 2 would be left without a majority: node 2 is down");
-        assertThat(Standing.objection(report(2, 0), NODES.get(1)))
+        assertThat(ReplicaHealth.objection(report(2, 0), NODES.get(1)))
                 .isEqualTo("group 2 would be left without a majority: it has 2 members only");
     }
 }

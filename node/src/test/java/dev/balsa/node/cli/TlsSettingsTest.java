@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.NodeMain;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.config.ConfigFile;
@@ -90,7 +90,7 @@ class TlsSettingsTest {
     }
 
     private static String answers(int port, TlsConfig shown) throws IOException {
-        Access access = new Access("", "", Tls.forTools(shown, false));
+        ConnectOptions access = new ConnectOptions("", "", Tls.forTools(shown, false));
         try (RespClient client = RespClient.open("127.0.0.1:" + port, access, 20_000)) {
             return client.ask("PING").toString();
         } catch (IOException refused) {

@@ -95,7 +95,7 @@ final class UpFilesTest {
 
     @Test
     void a_new_directory_has_one_group_and_an_old_one_those_that_it_began_with() throws IOException {
-        UpOptions unsaid = at(7000).withGroups(UpOptions.AS_FOUNDED);
+        UpOptions unsaid = at(7000).withGroups(UpOptions.AS_BOOTSTRAPPED);
         UpFiles.open(at(7000)).close();
         try (UpFiles files = UpFiles.open(unsaid)) {
             // Nobody has begun his work there.

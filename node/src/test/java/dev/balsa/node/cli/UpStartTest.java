@@ -33,14 +33,14 @@ class UpStartTest {
         UpStart start = start(() -> TimeUnit.SECONDS.toNanos(++seconds));
         assertThat(start.awaitReady(STILL_MILLIS)).isFalse();
         assertThat(start.missing()).isEqualTo("node 1 does not answer, group 0 has no leader");
-        board.heard(1, report("follower", 1));
+        board.onReport(1, report("follower", 1));
         assertThat(start.missing()).isEqualTo("group 0 has no leader");
     }
 
     @Test
     void who_gets_on_is_waited_for_however_long_it_takes() throws InterruptedException {
         UpStart start = start(() -> {
-            board.heard(1, report(++seconds < TERMS ? "follower" : "leader", seconds));
+            board.onReport(1, report(++seconds < TERMS ? "follower" : "leader", seconds));
             return TimeUnit.SECONDS.toNanos(seconds);
         });
         assertThat(start.awaitReady(STILL_MILLIS)).isTrue();

@@ -49,7 +49,7 @@ class ClusterCommandsTest {
 
     @Test
     void the_leader_of_a_group_is_the_master_of_its_slots_at_its_cluster_port() {
-        leaders.heard(0, 3, "10.0.0.2:16379");
+        leaders.onLeader(0, 3, "10.0.0.2:16379");
         RespReply.Array slots = (RespReply.Array) reply(2, commands::slots);
         assertThat(slots.items()).hasSize(3);
         String first = slots.items().getFirst().toString();
@@ -76,25 +76,25 @@ class ClusterCommandsTest {
     @Test
     void who_leads_anything_is_nobody_s_replica() {
         for (int group = 0; group < 3; group++) {
-            leaders.heard(group, 3, "10.0.0." + (group + 1) + ":16379");
+            leaders.onLeader(group, 3, "10.0.0." + (group + 1) + ":16379");
         }
         assertThat(slots()).containsExactly("a", "b", "c").isEqualTo(shards());
         assertThat(((RespReply.Verbatim) reply(3, commands::nodes)).text()).doesNotContain("slave");
-        leaders.heard(1, 4, "10.0.0.1:16379");
+        leaders.onLeader(1, 4, "10.0.0.1:16379");
         assertThat(slots()).containsExactly("ab", "ab", "c").isEqualTo(shards());
         assertThat(reply(2, out -> commands.replicas(out, A)).toString()).contains(B);
-        leaders.heard(2, 4, "10.0.0.1:16379");
+        leaders.onLeader(2, 4, "10.0.0.1:16379");
         assertThat(slots()).containsExactly("abc", "abc", "abc").isEqualTo(shards());
         // Nobody is known to lead the first group: its first member stands in.
-        leaders.heard(0, 5, null);
-        leaders.heard(1, 5, "10.0.0.2:16379");
-        leaders.heard(2, 5, "10.0.0.2:16379");
+        leaders.onLeader(0, 5, null);
+        leaders.onLeader(1, 5, "10.0.0.2:16379");
+        leaders.onLeader(2, 5, "10.0.0.2:16379");
         assertThat(slots()).containsExactly("ac", "b", "b").isEqualTo(shards());
     }
 
     @Test
     void every_slot_has_a_master_and_the_node_names_itself_also_without_leaders_and_while_nodes_leave() {
-        leaders.heard(1, 3, "10.0.0.2:16379");
+        leaders.onLeader(1, 3, "10.0.0.2:16379");
         leaders.take(map.without(A).without(B).next());
         assertThat(((RespReply.Verbatim) reply(3, commands::nodes)).text().lines()).containsExactlyInAnyOrder(
                 A + " 10.0.0.1:6380@16379 myself,master - 0 0 0 connected",
@@ -104,9 +104,9 @@ class ClusterCommandsTest {
 
     @Test
     void nodes_are_lines_that_tell_masters_from_replicas() {
-        leaders.heard(0, 3, "10.0.0.1:16379");
-        leaders.heard(1, 4, "10.0.0.1:16379");
-        leaders.heard(2, 4, "10.0.0.2:16379");
+        leaders.onLeader(0, 3, "10.0.0.1:16379");
+        leaders.onLeader(1, 4, "10.0.0.1:16379");
+        leaders.onLeader(2, 4, "10.0.0.2:16379");
         RespReply.Verbatim nodes = (RespReply.Verbatim) reply(3, commands::nodes);
         assertThat(nodes.text().lines()).containsExactly(
                 A + " 10.0.0.1:6380@16379 myself,master - 0 0 4 connected 0-5460 5461-10922",
@@ -116,26 +116,26 @@ class ClusterCommandsTest {
 
     @Test
     void the_state_is_ok_only_when_every_group_is_led() {
-        leaders.heard(0, 3, "10.0.0.1:16379");
-        leaders.heard(1, 4, "10.0.0.1:16379");
+        leaders.onLeader(0, 3, "10.0.0.1:16379");
+        leaders.onLeader(1, 4, "10.0.0.1:16379");
         assertThat(reply(3, commands::info).toString()).contains("cluster_state:fail")
                 .contains("cluster_slots_ok:10923");
-        leaders.heard(2, 4, "10.0.0.2:16379");
+        leaders.onLeader(2, 4, "10.0.0.2:16379");
         assertThat(reply(3, commands::info).toString()).contains("cluster_state:ok").contains("cluster_size:2");
     }
 
     @Test
     void news_of_an_older_term_changes_nothing() {
-        leaders.heard(0, 5, "10.0.0.1:16379");
-        leaders.heard(0, 4, "10.0.0.2:16379");
+        leaders.onLeader(0, 5, "10.0.0.1:16379");
+        leaders.onLeader(0, 4, "10.0.0.2:16379");
         assertThat(String.valueOf(leaders.leader(0))).contains(A);
-        leaders.heard(0, 6, null);
+        leaders.onLeader(0, 6, null);
         assertThat(leaders.leader(0)).isNull();
     }
 
     @Test
     void shards_are_maps_that_clients_of_redis_7_read() {
-        leaders.heard(0, 3, "10.0.0.1:16379");
+        leaders.onLeader(0, 3, "10.0.0.1:16379");
         RespReply.Array shards = (RespReply.Array) reply(3, commands::shards);
         assertThat(shards.items()).hasSize(3);
         assertThat(shards.items().getFirst().toString())
@@ -144,7 +144,7 @@ class ClusterCommandsTest {
 
     @Test
     void replicas_of_who_leads_nothing_are_an_error() {
-        leaders.heard(0, 3, "10.0.0.1:16379");
+        leaders.onLeader(0, 3, "10.0.0.1:16379");
         assertThat(reply(2, out -> commands.replicas(out, B)).toString())
                 .contains("The specified node is not a master");
         assertThat(reply(2, out -> commands.replicas(out, "x")).toString()).contains("Unknown node x");
@@ -164,7 +164,7 @@ class ClusterCommandsTest {
         assertThat(reply(3, commands::shards).toString()).contains("\"tls-port\"").doesNotContain("\"port\"");
     }
 
-    private final class View implements ClusterView {
+    private final class View implements TopologyView {
         @Override
         public String nodeId() {
             return A;

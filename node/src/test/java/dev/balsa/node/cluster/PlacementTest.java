@@ -2,7 +2,7 @@ package dev.balsa.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.testkit.Seed;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class PlacementTest {
-    private static final Wishes.Spread THREE = new Wishes.Spread(3, "");
+    private static final PlacementPolicy.Spread THREE = new PlacementPolicy.Spread(3, "");
 
     private static ClusterMap map(int nodes, int groups) {
         List<ClusterMap.Node> all = new ArrayList<>();
@@ -30,8 +30,8 @@ final class PlacementTest {
         return new ClusterMap(1, all, rows);
     }
 
-    private static ClusterMap place(ClusterMap map, Wishes.Spread wished, Map<String, String> zones) {
-        return new ClusterMap(map.epoch(), map.nodes(), Placement.of(map, wished, zones));
+    private static ClusterMap place(ClusterMap map, PlacementPolicy.Spread desired, Map<String, String> zones) {
+        return new ClusterMap(map.epoch(), map.nodes(), Placement.of(map, desired, zones));
     }
 
     private static Map<String, String> zones(ClusterMap map, String... told) {
@@ -58,7 +58,8 @@ final class PlacementTest {
         assertThat(placed.groups().subList(1, 6)).allMatch(group -> group.members().size() == 3);
         assertThat(counts(placed).values()).containsOnly(3);
         assertThat(place(placed, THREE, zones(placed))).isEqualTo(placed);
-        assertThat(place(placed, Wishes.Spread.ALL, Map.of()).groups()).allMatch(group -> group.members().size() == 5);
+        assertThat(place(placed, PlacementPolicy.Spread.ALL, Map.of()).groups())
+                .allMatch(group -> group.members().size() == 5);
     }
 
     @Test
@@ -88,7 +89,7 @@ final class PlacementTest {
     @Test
     void nobody_gets_more_than_fits() {
         ClusterMap few = place(map(4, 3), THREE, zones(map(4, 3)));
-        List<ClusterMap.Group> all = Placement.of(few, Wishes.Spread.ALL, Map.of());
+        List<ClusterMap.Group> all = Placement.of(few, PlacementPolicy.Spread.ALL, Map.of());
         Map<String, Long> room = new TreeMap<>(Map.of("n0", 10L, "n1", 10L, "n2", 10L, "n3", 10L));
         assertThat(Placement.full(few.groups(), all, Map.of(0, 99L, 1, 10L, 2, 10L), room)).isEmpty();
         assertThat(Placement.full(few.groups(), all, Map.of(1, 11L, 2, 11L), room)).isNotEmpty();
@@ -97,7 +98,7 @@ final class PlacementTest {
 
     @Test
     void one_node_can_have_every_group_and_the_others_share_the_rest() {
-        ClusterMap placed = place(map(5, 5), new Wishes.Spread(3, "n3"), zones(map(5, 5)));
+        ClusterMap placed = place(map(5, 5), new PlacementPolicy.Spread(3, "n3"), zones(map(5, 5)));
         assertThat(Placement.missing(placed, "n3")).isEmpty();
         assertThat(Placement.missing(placed, "n0")).contains("host3:1");
         assertThat(counts(placed)).containsAllEntriesOf(Map.of("n0", 2, "n1", 2, "n2", 2, "n4", 2));
@@ -113,14 +114,14 @@ final class PlacementTest {
                 told[i] = "z" + random.nextInt(4);
             }
             Map<String, String> zones = zones(map, told);
-            Wishes.Spread wished = new Wishes.Spread(1 + 2 * random.nextInt(3),
+            PlacementPolicy.Spread desired = new PlacementPolicy.Spread(1 + 2 * random.nextInt(3),
                     random.nextBoolean() ? "" : "n" + random.nextInt(9));
-            ClusterMap placed = place(map, wished, zones);
+            ClusterMap placed = place(map, desired, zones);
             zones.keySet().removeIf(node -> zones.size() > 1 && random.nextInt(4) == 0);
-            ClusterMap again = place(placed, wished, zones);
-            assertThat(place(again, wished, zones)).isEqualTo(again);
+            ClusterMap again = place(placed, desired, zones);
+            assertThat(place(again, desired, zones)).isEqualTo(again);
             for (ClusterMap.Group group : again.groups().subList(1, again.groups().size())) {
-                assertThat(new HashSet<>(group.members())).hasSize(Math.min(wished.replicas(), zones.size()));
+                assertThat(new HashSet<>(group.members())).hasSize(Math.min(desired.replicas(), zones.size()));
                 assertThat(zones.keySet()).containsAll(group.members());
             }
         }

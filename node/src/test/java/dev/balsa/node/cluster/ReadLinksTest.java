@@ -29,7 +29,7 @@ class ReadLinksTest {
         EventLoopGroup loops = RespServer.newLoops(1, availableTransport(name));
         try (RaftRpc member = RaftRpc.open(RpcConfig.defaults("links"));
                 RaftRpc leader = RaftRpc.open(RpcConfig.defaults("links"), loops)) {
-            member.witness((group, term) -> term == 7);
+            member.termSource((group, term) -> term == 7);
             RpcServer server = member.server(new Endpoint("127.0.0.1", 0));
             assertThat(server.init(null)).isTrue();
             Endpoint endpoint = new Endpoint("127.0.0.1", server.boundPort());

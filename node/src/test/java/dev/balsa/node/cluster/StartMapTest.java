@@ -47,7 +47,7 @@ class StartMapTest {
     @Test
     void a_leader_that_was_heard_of_before_its_node_is_known_when_the_map_names_it() {
         LeaderTable leaders = new LeaderTable(map(1, SELF));
-        leaders.heard(0, 7, "hostb:16379");
+        leaders.onLeader(0, 7, "hostb:16379");
         assertThat(leaders.leader(0)).isNull();
         leaders.take(map(2, SELF, OTHER));
         assertThat(leaders.leader(0)).isEqualTo(map(2, OTHER).node(OTHER));

@@ -110,7 +110,7 @@ class AppendOnlyDifferentialTest {
         try (EngineServer ours = new EngineServer(System.currentTimeMillis())) {
             RedisData data = RedisData.at(copy);
             assertThat(data.toString()).as(at).endsWith("(" + count + " files)");
-            data.load(ours.keyspace(), new RedisData.Hearer() {
+            data.load(ours.keyspace(), new RedisData.Listener() {
                 @Override
                 public void odd(String line) {
                     // Redis runs some commands again that fail again.

@@ -132,7 +132,7 @@ class BlockingDifferentialTest {
             Call call = Commands.call(keyspace, args, reply).next(0, 1).mayWait();
             Command command = Objects.requireNonNull(Commands.TABLE.find(args));
             command.body().run(call);
-            Waiters.Wish wish = call.wish();
+            Waiters.BlockRequest wish = call.blockRequest();
             if (wish == null) {
                 answered.put(client, read(reply));
             } else {
@@ -151,8 +151,8 @@ class BlockingDifferentialTest {
             long id = clients.entrySet().stream().filter(e -> e.getValue() == client).findFirst().orElseThrow().getKey();
             Waiters waiters = id < 0 ? keyspace.readers() : keyspace.waiters();
             waiters.end(Math.abs(id), error ? Waiters.End.ERROR : Waiters.End.TIMEOUT);
-            ready.tellEnded();
-            readers.tellEnded();
+            ready.replyToEnded();
+            readers.replyToEnded();
             return Map.copyOf(answered);
         }
 

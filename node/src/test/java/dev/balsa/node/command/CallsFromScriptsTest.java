@@ -65,7 +65,7 @@ class CallsFromScriptsTest {
             Transcript.pass(step, ours);
             Reply our = ours.call(fromScript(protocol, step.request()));
             Reply their = theirs.remove();
-            boolean any = step.differs() || step.moments() || step.any() || isLeftOut(step.request());
+            boolean any = step.differs() || step.cuts() || step.any() || isLeftOut(step.request());
             // What is a map has another order there.
             boolean same = Differences.sorted(our).equals(Differences.sorted(their))
                     || Payload.sameNumbers(our, their);

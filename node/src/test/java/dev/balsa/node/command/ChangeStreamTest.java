@@ -58,7 +58,7 @@ class ChangeStreamTest {
             long start = round % 2 == 0 ? 1_700_000_000_000L : 4_000_000_000_000L;
             try (EngineServer origin = new EngineServer(start); EngineServer copy = new EngineServer(start)) {
                 Path file = Files.write(directory.resolve(round + ".aof"), run(origin, round, false));
-                RedisData.at(file).load(copy.keyspace(), new RedisData.Hearer() {
+                RedisData.at(file).load(copy.keyspace(), new RedisData.Listener() {
                     @Override
                     public void odd(String line) {
                         throw new AssertionError("seed " + seed + ": " + line);

@@ -35,9 +35,10 @@ class ClusterTranscriptTest {
     }
 
     @Test
-    void transcripts_are_the_same_through_the_front() throws IOException {
+    void transcripts_are_the_same_through_the_frontend() throws IOException {
         // The front of balsa up never allows DEBUG.
-        assertThat(cluster.underOneLeader(UpCluster::front, front -> played(front, "balsa-|debug-"))).isEmpty();
+        assertThat(cluster.underOneLeader(UpCluster::frontend, frontend -> played(frontend, "balsa-|debug-")))
+                .isEmpty();
     }
 
     @Test

@@ -1,9 +1,9 @@
 package dev.balsa.node.command;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
-import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
@@ -32,7 +32,7 @@ final class EngineServer implements Server {
     private long nowMillis;
     private int database;
     private long seed = 1;
-    private @Nullable Witness witness;
+    private @Nullable ChangeRecorder recorder;
 
     /** Users of whom scripts have the rights. */
     private static final class WithUsers implements Scripting.Surroundings {
@@ -60,8 +60,8 @@ final class EngineServer implements Server {
     }
 
     /** Lets an observer run the commands from now on. */
-    void witness(Witness observer) {
-        witness = observer;
+    void recorder(ChangeRecorder observer) {
+        recorder = observer;
     }
 
     /** What the commands run against. */
@@ -107,10 +107,10 @@ final class EngineServer implements Server {
             commands.run(args, reply);
         } else {
             Call call = new Call(keyspace, args, reply, scripting).next(database, seed++);
-            if (witness == null) {
+            if (recorder == null) {
                 command.body().run(call);
             } else {
-                witness.run(command, call);
+                recorder.run(command, call);
             }
             if (command.spec().isWrite()) {
                 keyspace.reclaim(8);

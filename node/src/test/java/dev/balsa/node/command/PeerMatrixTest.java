@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Integration
 class PeerMatrixTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 2_000);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long FIELD_EXPIRY_MAX = (1L << 46) - 1;
     private static final String[] QUICK = {"--repl-diskless-sync-delay", "0"};
 
@@ -70,13 +70,13 @@ class PeerMatrixTest {
 
             var migration = CompletableFuture.runAsync(
                     () -> run(0, "migrate", url, "--to", to, "--replace", "--spool", directory.toString()));
-            await().atMost(PATIENCE).until(() -> output.toString().contains("keys are there") || migration.isDone());
+            await().atMost(TIMEOUT).until(() -> output.toString().contains("keys are there") || migration.isDone());
             send(source, writes::next);
             // Valkey accepts this time, and Redis does not.
             source.call("HSET", "far", "f", "1");
             source.call("HPEXPIREAT", "far", "" + (1L << 62), "FIELDS", "1", "f");
             source.call("SET", "mark", "psync");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> balsa.call("GET", "mark").shown().contains("psync") || migration.isDone());
             run(0, "migrate", "verify", url, "--to", to, "--spool", directory.toString());
             run(0, "migrate", "finish", url, "--to", to);
@@ -132,7 +132,7 @@ class PeerMatrixTest {
                 balsa.call("SET", mark, "1");
             }
             follower.call("REPLICAOF", "127.0.0.1", "" + port);
-            await().atMost(PATIENCE).until(() -> follower.call("EXISTS", marks.get(0), marks.get(1), marks.get(2))
+            await().atMost(TIMEOUT).until(() -> follower.call("EXISTS", marks.get(0), marks.get(1), marks.get(2))
                     .equals(new Reply.Whole(3)));
             assertSame("follower, " + phase, balsa, follower, fieldTtls);
             if (phase.equals("stream")) {

@@ -23,7 +23,7 @@ final class RandomBitCommands {
     }
 
     List<String> next() {
-        return random.chance(70) ? bits() : log();
+        return random.random(70) ? bits() : log();
     }
 
     private List<String> bits() {
@@ -63,9 +63,9 @@ final class RandomBitCommands {
     private List<String> ranged(List<String> request, boolean openEnd) {
         if (random.below(3) > 0) {
             request.add(random.one(INDEXES));
-            if (!openEnd || random.chance(50)) {
+            if (!openEnd || random.random(50)) {
                 request.add(random.one(INDEXES));
-                if (random.chance(50)) {
+                if (random.random(50)) {
                     request.add(random.one("BIT", "BIT", "BYTE", "bit", "foo"));
                 }
             }
@@ -126,7 +126,7 @@ final class RandomBitCommands {
             return List.of("PFCOUNT", key, random.one(LOGS), random.one(LOGS));
         }
         if (n < 36) {
-            return random.chance(50) ? List.of("PFMERGE", key, random.one(LOGS)) : List.of("PFMERGE", key);
+            return random.random(50) ? List.of("PFMERGE", key, random.one(LOGS)) : List.of("PFMERGE", key);
         }
         if (n < 41) {
             return List.of(random.one("GET", "GET", "DUMP", "TYPE"), key);

@@ -66,18 +66,18 @@ final class RandomCommands {
         }
         // Another argument could be the timeout of a blocking command; without its last, SPOP leaves it to chance.
         boolean mayChange = !request.getFirst().matches("SELECT|SPOP|B[LRZ].*");
-        if (chance(3) && mayChange) {
+        if (random(3) && mayChange) {
             if (random.nextBoolean() && request.size() > 1) {
                 request.removeLast();
             } else {
                 // A number behind these would be a deadline, perhaps one that is now.
-                request.add(chance(50) || request.getLast().matches("(?i)(EX|PX)(AT)?") ? key() : number());
+                request.add(random(50) || request.getLast().matches("(?i)(EX|PX)(AT)?") ? key() : number());
             }
         }
         if (request.getFirst().contains("RAND") && request.size() > 2 && request.get(2).matches("-[0-9]{4,}")) {
             request.set(2, "-9"); // so many elements, the same ones again and again, nobody wants to read
         }
-        if (chance(5)) {
+        if (random(5)) {
             request.set(0, request.getFirst().toLowerCase(Locale.ROOT));
         }
         return request;
@@ -110,16 +110,16 @@ final class RandomCommands {
             case 6, 7 -> with(List.of("GETEX", key()), 40, times("PERSIST"));
             case 8, 9 -> List.of("APPEND", key(), value());
             case 10 -> List.of("STRLEN", key());
-            case 11, 12 -> List.of("SETRANGE", key(), chance(85) ? small() : farOffset(), value());
-            case 13, 14 -> List.of(chance(70) ? "GETRANGE" : "SUBSTR", key(), index(), index());
-            case 15 -> List.of(chance(50) ? "INCR" : "DECR", key());
-            case 16, 17 -> List.of(chance(50) ? "INCRBY" : "DECRBY", key(), number());
+            case 11, 12 -> List.of("SETRANGE", key(), random(85) ? small() : farOffset(), value());
+            case 13, 14 -> List.of(random(70) ? "GETRANGE" : "SUBSTR", key(), index(), index());
+            case 15 -> List.of(random(50) ? "INCR" : "DECR", key());
+            case 16, 17 -> List.of(random(50) ? "INCRBY" : "DECRBY", key(), number());
             case 18, 19 -> List.of("INCRBYFLOAT", key(), floating());
             case 20 -> List.of("MGET", key(), key(), key());
             case 21 -> List.of("MSET", key(), value(), key(), value());
             case 22 -> List.of("MSETNX", key(), value(), key(), value());
             case 23 -> List.of("SETNX", key(), value());
-            case 24 -> List.of(chance(50) ? "SETEX" : "PSETEX", key(), chance(70) ? distance() : noTime(), value());
+            case 24 -> List.of(random(50) ? "SETEX" : "PSETEX", key(), random(70) ? distance() : noTime(), value());
             default -> with(List.of("LCS", key(), key()), 60,
                     List.of(one("LEN", "IDX", "WITHMATCHLEN", "MINMATCHLEN", "FOO"), one(number(), "IDX", "LEN")));
         };
@@ -139,7 +139,7 @@ final class RandomCommands {
             case 2 -> List.of("PX", distance() + "000");
             case 3 -> List.of("EXAT", moment());
             case 4 -> List.of("PXAT", moment() + "000");
-            case 5 -> List.of(one("EX", "PX", "EXAT", "PXAT"), chance(80) ? noTime() : past());
+            case 5 -> List.of(one("EX", "PX", "EXAT", "PXAT"), random(80) ? noTime() : past());
             case 6 -> List.of(other);
             default -> List.of(one("EX", "px", "FOO"));
         };
@@ -147,11 +147,11 @@ final class RandomCommands {
 
     private List<String> generic() {
         return switch (random.nextInt(22)) {
-            case 0, 1 -> List.of(chance(50) ? "DEL" : "UNLINK", key(), key());
+            case 0, 1 -> List.of(random(50) ? "DEL" : "UNLINK", key(), key());
             case 2 -> List.of("EXISTS", key(), key());
             case 3 -> List.of("TOUCH", key(), key());
             case 4 -> List.of("TYPE", key());
-            case 5, 6 -> List.of(chance(50) ? "RENAME" : "RENAMENX", key(), key());
+            case 5, 6 -> List.of(random(50) ? "RENAME" : "RENAMENX", key(), key());
             case 7, 8 -> with(
                     with(List.of("COPY", key(), key()), 40, List.of("DB", database())), 40, List.of("REPLACE"));
             case 9 -> List.of("MOVE", key(), database());
@@ -162,7 +162,7 @@ final class RandomCommands {
             case 16, 17 -> scan();
             case 18 -> List.of("DBSIZE");
             case 19 -> List.of("OBJECT", one("ENCODING", "REFCOUNT", "FREQ", "IDLETIME", "encoding", "FOO"), key());
-            case 20 -> chance(80)
+            case 20 -> random(80)
                     ? List.of("MEMORY", "USAGE", key())
                     : List.of(one("OBJECT", "XGROUP", "XINFO"), one("HELP", "help", "HELP"));
             default -> List.of("SELECT", String.valueOf(random.nextInt(3)));
@@ -170,7 +170,7 @@ final class RandomCommands {
     }
 
     private List<String> scan() {
-        String cursor = chance(95) ? "0" : one("x", "-", "1x", "99999999999999999999");
+        String cursor = random(95) ? "0" : one("x", "-", "1x", "99999999999999999999");
         List<String> scan = with(List.of("SCAN", cursor), 50, List.of("MATCH", one(PATTERNS)));
         scan = with(scan, 30, List.of(one("TYPE", "type"), one("string", "STRING", "list", "foo")));
         return with(scan, 100, List.of("COUNT", "100000"));
@@ -178,12 +178,12 @@ final class RandomCommands {
 
     private List<String> restore() {
         String payload = one(payloads);
-        if (chance(15)) {
+        if (random(15)) {
             char[] damaged = payload.toCharArray();
             damaged[random.nextInt(damaged.length)] ^= (char) (1 << random.nextInt(8));
             payload = new String(damaged);
         }
-        String time = chance(60) ? "0" : chance(80) ? distance() + "000" : one(NO_NUMBERS);
+        String time = random(60) ? "0" : random(80) ? distance() + "000" : one(NO_NUMBERS);
         List<String> restore = with(List.of("RESTORE", key(), time, payload), 60, List.of("REPLACE"));
         // Not more than the 194 days after which the clock of 7.0 begins anew, where it is a second off or overflows.
         restore = with(restore, 10, List.of("IDLETIME", one("0", "7", "100000", "8388607", "-1", "x", "")));
@@ -215,7 +215,7 @@ final class RandomCommands {
     }
 
     String key() {
-        return chance(94) ? one(KEYS) : one("z1", "z2", "{z}5", "s", "t", "u{s}");
+        return random(94) ? one(KEYS) : one("z1", "z2", "{z}5", "s", "t", "u{s}");
     }
 
     String value() {
@@ -231,7 +231,7 @@ final class RandomCommands {
 
     private String text(int length) {
         char[] text = new char[length];
-        int letters = chance(50) ? 3 : 256;
+        int letters = random(50) ? 3 : 256;
         for (int i = 0; i < length; i++) {
             text[i] = (char) (letters == 3 ? 'a' + random.nextInt(3) : random.nextInt(256));
         }
@@ -266,11 +266,11 @@ final class RandomCommands {
     }
 
     private String index() {
-        return chance(85) ? String.valueOf(random.nextInt(40) - 20) : number();
+        return random(85) ? String.valueOf(random.nextInt(40) - 20) : number();
     }
 
     private String database() {
-        return chance(85) ? String.valueOf(random.nextInt(3)) : one("16", "-1", "abc", "4294967296", "15");
+        return random(85) ? String.valueOf(random.nextInt(3)) : one("16", "-1", "abc", "4294967296", "15");
     }
 
     /** Seconds from now, a hundred apart from all others. */
@@ -290,12 +290,12 @@ final class RandomCommands {
 
     /** What SET refuses as a time. */
     private String noTime() {
-        return chance(30) ? one("0", "-1", "-9223372036854775808", "9223372036854775807") : one(NO_NUMBERS);
+        return random(30) ? one("0", "-1", "-9223372036854775808", "9223372036854775807") : one(NO_NUMBERS);
     }
 
     /** Times that are past, too large or none at all. */
     private String odd() {
-        return chance(30)
+        return random(30)
                 ? one("0", "-1", "-100000", "9223372036854775807", "-9223372036854775808", farthest())
                 : one(NO_NUMBERS);
     }
@@ -309,7 +309,7 @@ final class RandomCommands {
         return random.nextInt(bound);
     }
 
-    boolean chance(int percent) {
+    boolean random(int percent) {
         return random.nextInt(100) < percent;
     }
 
@@ -323,7 +323,7 @@ final class RandomCommands {
 
     List<String> with(List<String> request, int percent, List<String> more) {
         List<String> longer = new ArrayList<>(request);
-        if (chance(percent)) {
+        if (random(percent)) {
             longer.addAll(more);
         }
         return longer;

@@ -21,7 +21,7 @@ final class RandomGrowth {
     List<String> next() {
         String type = TYPES[random.nextInt(TYPES.length)];
         String key = type + ":" + random.nextInt(3);
-        if (chance(4)) {
+        if (random(4)) {
             return whole(key);
         }
         return switch (type) {
@@ -65,7 +65,7 @@ final class RandomGrowth {
 
     private List<String> set(String key) {
         return switch (random.nextInt(12)) {
-            case 0, 1, 2, 3 -> many(List.of("SADD", key), chance(30) ? () -> List.of(number(2_000)) : this::elements);
+            case 0, 1, 2, 3 -> many(List.of("SADD", key), random(30) ? () -> List.of(number(2_000)) : this::elements);
             case 4, 5 -> many(List.of("SREM", key), this::elements);
             case 6, 7 -> List.of("SPOP", key, number(12));
             case 8 -> List.of("SRANDMEMBER", key, one("5", "-5", "40"));
@@ -102,11 +102,11 @@ final class RandomGrowth {
 
     private List<String> stream(String key) {
         return switch (random.nextInt(10)) {
-            case 0, 1, 2 -> List.of("XADD", key, chance(50) ? "*" : ++streamId + "-1", "f", element(), "g", element());
+            case 0, 1, 2 -> List.of("XADD", key, random(50) ? "*" : ++streamId + "-1", "f", element(), "g", element());
             case 3 -> List.of("XGROUP", "CREATE", key, "g" + random.nextInt(2), one("0", "$"), "MKSTREAM");
             case 4, 5 -> List.of("XREADGROUP", "GROUP", "g" + random.nextInt(2), "c" + random.nextInt(3), "COUNT", "3",
                     "STREAMS", key, ">");
-            case 6 -> List.of("XTRIM", key, "MAXLEN", chance(50) ? "~" : "=", number(60));
+            case 6 -> List.of("XTRIM", key, "MAXLEN", random(50) ? "~" : "=", number(60));
             case 7 -> List.of("XAUTOCLAIM", key, "g0", "c" + random.nextInt(3), "0", "0", "COUNT", "2");
             case 8 -> List.of("XINFO", "STREAM", key, "FULL");
             default -> List.of("XRANGE", key, "-", "+");
@@ -130,7 +130,7 @@ final class RandomGrowth {
     }
 
     private List<String> geo(String key) {
-        return chance(70)
+        return random(70)
                 ? many(List.of("GEOADD", key), () -> List.of(number(170), number(80), element()))
                 : List.of("GEOSEARCHSTORE", key, "geo:0", "FROMLONLAT", "80", "40", "BYRADIUS", "2000", "km");
     }
@@ -142,7 +142,7 @@ final class RandomGrowth {
 
     private List<String> many(List<String> head, Part part) {
         List<String> request = new ArrayList<>(head);
-        int count = chance(6) ? 200 : 1 + random.nextInt(6);
+        int count = random(6) ? 200 : 1 + random.nextInt(6);
         for (int i = 0; i < count; i++) {
             request.addAll(part.next());
         }
@@ -157,7 +157,7 @@ final class RandomGrowth {
         return switch (random.nextInt(10)) {
             case 0, 1, 2 -> number(300);
             case 3 -> String.valueOf(random.nextLong() >> random.nextInt(64));
-            case 4 -> "x".repeat(random.nextInt(chance(5) ? 9_000 : 90));
+            case 4 -> "x".repeat(random.nextInt(random(5) ? 9_000 : 90));
             default -> "element " + number(400);
         };
     }
@@ -170,7 +170,7 @@ final class RandomGrowth {
         return choices[random.nextInt(choices.length)];
     }
 
-    private boolean chance(int percent) {
+    private boolean random(int percent) {
         return random.nextInt(100) < percent;
     }
 }

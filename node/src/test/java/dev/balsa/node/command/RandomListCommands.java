@@ -37,7 +37,7 @@ final class RandomListCommands {
 
     private List<String> push() {
         List<String> push = new ArrayList<>(List.of(random.one("LPUSH", "RPUSH"), list()));
-        int count = random.chance(5) ? 300 : 1 + random.below(5);
+        int count = random.random(5) ? 300 : 1 + random.below(5);
         for (int i = 0; i < count; i++) {
             push.add(element());
         }
@@ -46,8 +46,8 @@ final class RandomListCommands {
 
     private List<String> trim() {
         // Most of the list stays, or it would never grow.
-        String from = random.chance(80) ? String.valueOf(random.below(4)) : index();
-        return List.of("LTRIM", list(), from, random.chance(80) ? String.valueOf(-1 - random.below(4)) : index());
+        String from = random.random(80) ? String.valueOf(random.below(4)) : index();
+        return List.of("LTRIM", list(), from, random.random(80) ? String.valueOf(-1 - random.below(4)) : index());
     }
 
     private List<String> position() {
@@ -58,14 +58,14 @@ final class RandomListCommands {
     }
 
     private List<String> move() {
-        return random.chance(30)
+        return random.random(30)
                 ? List.of("RPOPLPUSH", list(), list())
                 : List.of("LMOVE", list(), list(), end(), end());
     }
 
     private List<String> mpop() {
         int keys = 1 + random.below(3);
-        List<String> pop = new ArrayList<>(List.of("LMPOP", random.chance(90) ? String.valueOf(keys) : count()));
+        List<String> pop = new ArrayList<>(List.of("LMPOP", random.random(90) ? String.valueOf(keys) : count()));
         for (int i = 0; i < keys; i++) {
             pop.add(list());
         }
@@ -88,7 +88,7 @@ final class RandomListCommands {
      * compares as its locale wants.
      */
     private List<String> sort() {
-        if (random.chance(15)) {
+        if (random.random(15)) {
             return random.with(List.of("SORT_RO", list()), 50, List.of("BY", random.one("nosort", "k*")));
         }
         List<String> sort = List.of("SORT", list());
@@ -110,24 +110,24 @@ final class RandomListCommands {
     }
 
     private String list() {
-        return random.chance(92) ? random.one(LISTS) : random.key();
+        return random.random(92) ? random.one(LISTS) : random.key();
     }
 
     private String element() {
-        return random.chance(60)
+        return random.random(60)
                 ? random.one("a", "b", "c", "1", "2", "-5", "300", "70000", "007")
-                : random.chance(3) ? "long ".repeat(random.below(2_500)) : random.value();
+                : random.random(3) ? "long ".repeat(random.below(2_500)) : random.value();
     }
 
     private String index() {
-        return random.chance(90) ? String.valueOf(random.below(24) - 12) : random.number();
+        return random.random(90) ? String.valueOf(random.below(24) - 12) : random.number();
     }
 
     private String count() {
-        return random.chance(85) ? String.valueOf(random.below(6)) : random.number();
+        return random.random(85) ? String.valueOf(random.below(6)) : random.number();
     }
 
     private String end() {
-        return random.chance(97) ? random.one("LEFT", "RIGHT") : random.one("left", "UP");
+        return random.random(97) ? random.one("LEFT", "RIGHT") : random.one("left", "UP");
     }
 }

@@ -18,7 +18,7 @@ final class RandomSetAndHashCommands {
     }
 
     List<String> next() {
-        return random.chance(50) ? ofSets() : ofHashes();
+        return random.random(50) ? ofSets() : ofHashes();
     }
 
     private List<String> ofSets() {
@@ -29,7 +29,7 @@ final class RandomSetAndHashCommands {
             case 10 -> List.of("SMISMEMBER", set(), element(), element(), element());
             case 11 -> List.of("SCARD", set());
             case 12 -> List.of("SMEMBERS", set());
-            case 13 -> random.chance(30)
+            case 13 -> random.random(30)
                     ? List.of("SPOP", set(), random.one("100000", "0", "-1", "x"))
                     : List.of("OBJECT", "ENCODING", set());
             case 14 -> random.with(List.of("SRANDMEMBER", set()), 80, List.of(count()));
@@ -39,7 +39,7 @@ final class RandomSetAndHashCommands {
                     List.of(random.one("SINTERSTORE", "SUNIONSTORE", "SDIFFSTORE"), set(), set(), set()), 30,
                     List.of(set()));
             case 20 -> random.with(
-                    List.of("SINTERCARD", random.chance(90) ? "2" : count(), set(), set()), 50,
+                    List.of("SINTERCARD", random.random(90) ? "2" : count(), set(), set()), 50,
                     List.of(random.one("LIMIT", "LIMIT", "FOO"), count()));
             case 21, 22 -> scan("SSCAN", set());
             default -> List.of("TYPE", set());
@@ -67,7 +67,7 @@ final class RandomSetAndHashCommands {
 
     private List<String> put() {
         List<String> put = new ArrayList<>(List.of(random.one("HSET", "HMSET"), hash()));
-        int count = random.chance(5) ? 100 : 1 + random.below(4);
+        int count = random.random(5) ? 100 : 1 + random.below(4);
         for (int i = 0; i < count; i++) {
             put.add(element());
             put.add(element());
@@ -77,7 +77,7 @@ final class RandomSetAndHashCommands {
 
     private List<String> many(String name, String key) {
         List<String> many = new ArrayList<>(List.of(name, key));
-        int count = random.chance(5) ? 400 : 1 + random.below(4);
+        int count = random.random(5) ? 400 : 1 + random.below(4);
         for (int i = 0; i < count; i++) {
             many.add(element());
         }
@@ -85,17 +85,17 @@ final class RandomSetAndHashCommands {
     }
 
     private List<String> scan(String name, String key) {
-        List<String> scan = random.with(List.of(name, key, random.chance(95) ? "0" : "x"), 50,
+        List<String> scan = random.with(List.of(name, key, random.random(95) ? "0" : "x"), 50,
                 List.of("MATCH", random.one("*", "1*", "?", "[a-c]*", "*0")));
         return random.with(scan, 100, List.of("COUNT", "100000"));
     }
 
     private String set() {
-        return random.chance(94) ? random.one(SETS) : random.chance(50) ? random.one(HASHES) : random.key();
+        return random.random(94) ? random.one(SETS) : random.random(50) ? random.one(HASHES) : random.key();
     }
 
     private String hash() {
-        return random.chance(94) ? random.one(HASHES) : random.chance(50) ? random.one(SETS) : random.key();
+        return random.random(94) ? random.one(HASHES) : random.random(50) ? random.one(SETS) : random.key();
     }
 
     private String element() {
@@ -110,7 +110,7 @@ final class RandomSetAndHashCommands {
     }
 
     private String count() {
-        return random.chance(85)
+        return random.random(85)
                 ? String.valueOf(random.below(8) - 1)
                 : random.one("100000", "x", "9223372036854775807");
     }

@@ -46,7 +46,7 @@ final class RandomSortedSetCommands {
             case 5 -> List.of("ZREM", key(), member(), member(), member());
             case 6 -> List.of(one("ZRANK", "ZREVRANK", "ZSCORE"), key(), member());
             case 7 -> List.of("ZMSCORE", key(), member(), member());
-            case 8 -> chance(50) ? List.of("ZCARD", key()) : List.of("SADD", "plain", member(), member());
+            case 8 -> random(50) ? List.of("ZCARD", key()) : List.of("SADD", "plain", member(), member());
             default -> many();
         };
     }
@@ -54,7 +54,7 @@ final class RandomSortedSetCommands {
     private List<String> add() {
         List<String> add = new ArrayList<>(List.of("ZADD", key()));
         for (String option : List.of("NX", "XX", "GT", "LT", "CH", "INCR")) {
-            if (chance(8)) {
+            if (random(8)) {
                 add.add(option);
             }
         }
@@ -66,11 +66,11 @@ final class RandomSortedSetCommands {
     }
 
     private List<String> many() {
-        boolean lex = chance(40);
+        boolean lex = random(40);
         List<String> add = new ArrayList<>(List.of("ZADD", lex ? one(LEX_KEYS) : key()));
         for (int i = random.nextInt(120); i >= 0; i--) {
             add.add(lex ? "0" : String.valueOf(random.nextInt(50)));
-            add.add(chance(1) ? "x".repeat(70) : "n" + random.nextInt(400));
+            add.add(random(1) ? "x".repeat(70) : "n" + random.nextInt(400));
         }
         return add;
     }
@@ -95,10 +95,10 @@ final class RandomSortedSetCommands {
 
     private List<String> pops() {
         return switch (random.nextInt(7)) {
-            case 6 -> chance(70)
+            case 6 -> random(70)
                     ? List.of(one("BZPOPMIN", "BZPOPMAX"), key(), key(), one("0.001", "0.001", "0.001", "-1", "x"))
                     : List.of("BZMPOP", "0.001", "2", key(), key(), one("MIN", "MAX", "MAX", "FOO"));
-            case 0, 1 -> chance(50)
+            case 0, 1 -> random(50)
                     ? List.of(one("ZPOPMIN", "ZPOPMAX"), key())
                     : List.of(one("ZPOPMIN", "ZPOPMAX"), key(), one("0", "1", "2", "5", "200", "-1", "x"));
             case 2 -> List.of("ZMPOP", "2", key(), key(), one("MIN", "MAX", "min"));
@@ -111,23 +111,23 @@ final class RandomSortedSetCommands {
     private List<String> several() {
         String operation = one("ZUNION", "ZINTER", "ZDIFF", "ZINTERCARD");
         int count = 1 + random.nextInt(3);
-        boolean stores = !operation.equals("ZINTERCARD") && chance(50);
+        boolean stores = !operation.equals("ZINTERCARD") && random(50);
         List<String> request = new ArrayList<>(stores ? List.of(operation + "STORE", key()) : List.of(operation));
         request.add(String.valueOf(count));
         for (int i = 0; i < count; i++) {
-            request.add(chance(15) ? "plain" : key());
+            request.add(random(15) ? "plain" : key());
         }
         boolean weighs = operation.equals("ZUNION") || operation.equals("ZINTER");
-        if (weighs && chance(30)) {
+        if (weighs && random(30)) {
             request.add("WEIGHTS");
             for (int i = 0; i < count; i++) {
-                request.add(chance(95) ? one("1", "2", "0", "-1", "0.5", "inf") : one(NO_SCORES));
+                request.add(random(95) ? one("1", "2", "0", "-1", "0.5", "inf") : one(NO_SCORES));
             }
         }
-        if (weighs && chance(30)) {
+        if (weighs && random(30)) {
             request.addAll(List.of("AGGREGATE", one("SUM", "MIN", "MAX", "foo")));
         }
-        if (operation.equals("ZINTERCARD") && chance(30)) {
+        if (operation.equals("ZINTERCARD") && random(30)) {
             request.addAll(List.of("LIMIT", one("0", "1", "3", "-1")));
         }
         return stores ? request : with(request, "WITHSCORES");
@@ -137,7 +137,7 @@ final class RandomSortedSetCommands {
         return switch (random.nextInt(9)) {
             case 0, 1, 2 -> places();
             case 3 -> List.of(one("GEOPOS", "GEOHASH"), one(GEO_KEYS), place(), place());
-            case 4 -> List.of("GEODIST", one(GEO_KEYS), place(), place(), chance(95) ? one(UNITS) : "x");
+            case 4 -> List.of("GEODIST", one(GEO_KEYS), place(), place(), random(95) ? one(UNITS) : "x");
             case 5 -> with(List.of(
                     one("GEORADIUS", "GEORADIUS_RO"), one(GEO_KEYS), longitude(), latitude(), distance(), one(UNITS)),
                     "WITHDIST", "WITHCOORD", "WITHHASH");
@@ -157,30 +157,30 @@ final class RandomSortedSetCommands {
 
     private List<String> search() {
         List<String> search = new ArrayList<>();
-        boolean stores = chance(25);
+        boolean stores = random(25);
         search.addAll(stores ? List.of("GEOSEARCHSTORE", "geostored") : List.of("GEOSEARCH"));
         search.add(one(GEO_KEYS));
-        search.addAll(chance(50)
+        search.addAll(random(50)
                 ? List.of("FROMMEMBER", place())
                 : List.of("FROMLONLAT", longitude(), latitude()));
-        search.addAll(chance(50)
+        search.addAll(random(50)
                 ? List.of("BYRADIUS", distance(), one(UNITS))
                 : List.of("BYBOX", distance(), distance(), one(UNITS)));
-        if (chance(30)) {
+        if (random(30)) {
             search.add(one("ASC", "DESC"));
         }
-        if (chance(30)) {
+        if (random(30)) {
             search.addAll(List.of("COUNT", one("1", "3", "10", "0")));
         }
         return stores ? search : with(search, "WITHDIST", "WITHCOORD", "WITHHASH", "ANY");
     }
 
     private String longitude() {
-        return chance(98) ? String.valueOf(random.nextInt(3_600_001) / 1e4 - 180) : one("181", "x", "inf");
+        return random(98) ? String.valueOf(random.nextInt(3_600_001) / 1e4 - 180) : one("181", "x", "inf");
     }
 
     private String latitude() {
-        return chance(98) ? String.valueOf(random.nextInt(1_700_001) / 1e4 - 85) : one("86", "x", "-inf");
+        return random(98) ? String.valueOf(random.nextInt(1_700_001) / 1e4 - 85) : one("86", "x", "-inf");
     }
 
     private String distance() {
@@ -188,13 +188,13 @@ final class RandomSortedSetCommands {
             case 0 -> String.valueOf(random.nextInt(1000));
             case 1 -> String.valueOf(random.nextInt(20_000_000));
             case 2 -> "0";
-            case 3 -> chance(90) ? "3000.5" : one("-1", "x", "inf");
+            case 3 -> random(90) ? "3000.5" : one("-1", "x", "inf");
             default -> String.valueOf(random.nextInt(5000));
         };
     }
 
     private String place() {
-        return chance(97) ? "p" + random.nextInt(120) : "nowhere";
+        return random(97) ? "p" + random.nextInt(120) : "nowhere";
     }
 
     private String key() {
@@ -217,7 +217,7 @@ final class RandomSortedSetCommands {
 
     private String bound() {
         int n = random.nextInt(20);
-        String open = chance(30) ? "(" : "";
+        String open = random(30) ? "(" : "";
         return open + (n == 0 ? one("x", "nan", "1e400", "", " 2", "2 ") : n < 6 ? one("-inf", "+inf") : score());
     }
 
@@ -227,12 +227,12 @@ final class RandomSortedSetCommands {
     }
 
     private String index() {
-        return chance(95) ? String.valueOf(random.nextInt(40) - 20) : one("x", "9223372036854775807", "-99999999999");
+        return random(95) ? String.valueOf(random.nextInt(40) - 20) : one("x", "9223372036854775807", "-99999999999");
     }
 
     private List<String> limited(List<String> request) {
         List<String> longer = new ArrayList<>(request);
-        if (chance(30)) {
+        if (random(30)) {
             longer.addAll(List.of("LIMIT", one("0", "1", "3", "-1", "x"), one("0", "1", "5", "-1", "1000")));
         }
         return longer;
@@ -241,14 +241,14 @@ final class RandomSortedSetCommands {
     private List<String> with(List<String> request, String... options) {
         List<String> longer = new ArrayList<>(request);
         for (String option : options) {
-            if (chance(25)) {
+            if (random(25)) {
                 longer.add(option);
             }
         }
         return longer;
     }
 
-    private boolean chance(int percent) {
+    private boolean random(int percent) {
         return random.nextInt(100) < percent;
     }
 

@@ -34,14 +34,14 @@ final class RandomStreamCommands {
 
     List<String> next() {
         List<String> request = new ArrayList<>(valid());
-        if (chance(3)) {
+        if (random(3)) {
             if (random.nextBoolean() && request.size() > 2) {
                 request.removeLast();
             } else {
                 request.add(one("5", "foo", "1-1", "COUNT"));
             }
         }
-        if (chance(5)) {
+        if (random(5)) {
             request.set(0, request.getFirst().toLowerCase(Locale.ROOT));
         }
         return request;
@@ -60,10 +60,10 @@ final class RandomStreamCommands {
             case 19, 20, 21, 22, 23 -> xreadgroup();
             case 24, 25 -> create();
             case 26 -> List.of("XGROUP", "CREATECONSUMER", key(), group(), consumer());
-            case 27 -> chance(30)
+            case 27 -> random(30)
                     ? List.of("XGROUP", "DELCONSUMER", key(), group(), consumer())
-                    : List.of("XGROUP", one("setid", "SETID"), key(), group(), chance(30) ? "$" : id());
-            case 28 -> chance(15) ? List.of("XGROUP", "DESTROY", key(), group()) : create();
+                    : List.of("XGROUP", one("setid", "SETID"), key(), group(), random(30) ? "$" : id());
+            case 28 -> random(15) ? List.of("XGROUP", "DESTROY", key(), group()) : create();
             case 29, 30, 31 -> ids(List.of("XACK", key(), group()));
             case 32, 33 -> xpending();
             case 34, 35 -> xclaim();
@@ -75,16 +75,16 @@ final class RandomStreamCommands {
 
     private List<String> xadd() {
         List<String> request = new ArrayList<>(List.of("XADD", key()));
-        if (chance(10)) {
+        if (random(10)) {
             request.add("NOMKSTREAM");
         }
-        if (chance(25)) {
+        if (random(25)) {
             trim(request);
         }
-        request.add(chance(95) ? nextId() : id().replace("*", "+")); // a clock decides what * gives
-        int fields = chance(80) ? 2 : 1 + random.nextInt(4);
+        request.add(random(95) ? nextId() : id().replace("*", "+")); // a clock decides what * gives
+        int fields = random(80) ? 2 : 1 + random.nextInt(4);
         for (int i = 0; i < fields; i++) {
-            request.add(chance(80) ? "f" + i : one("other", "12", ""));
+            request.add(random(80) ? "f" + i : one("other", "12", ""));
             request.add(value());
         }
         return request;
@@ -105,19 +105,19 @@ final class RandomStreamCommands {
             case 0 -> "";
             case 1 -> String.valueOf(random.nextLong() >> random.nextInt(64));
             case 2 -> "v".repeat(random.nextInt(100));
-            case 3 -> chance(10) ? "w".repeat(random.nextInt(5000)) : "w";
+            case 3 -> random(10) ? "w".repeat(random.nextInt(5000)) : "w";
             default -> "value" + random.nextInt(5);
         };
     }
 
     private List<String> trim(List<String> request) {
         request.add(one("MAXLEN", "MINID", "maxlen"));
-        if (chance(60)) {
+        if (random(60)) {
             request.add(one("~", "~", "="));
         }
         boolean byLength = !request.contains("MINID");
-        request.add(byLength ? String.valueOf(random.nextInt(chance(50) ? 12 : 60) - (chance(3) ? 70 : 0)) : id());
-        if (chance(20)) {
+        request.add(byLength ? String.valueOf(random.nextInt(random(50) ? 12 : 60) - (random(3) ? 70 : 0)) : id());
+        if (random(20)) {
             request.add("LIMIT");
             request.add(one("0", "5", "12", "1000", "-1", "x"));
         }
@@ -125,12 +125,12 @@ final class RandomStreamCommands {
     }
 
     private List<String> xsetid() {
-        List<String> request = new ArrayList<>(List.of("XSETID", key(), chance(70) ? nextId() : id()));
-        if (chance(30)) {
+        List<String> request = new ArrayList<>(List.of("XSETID", key(), random(70) ? nextId() : id()));
+        if (random(30)) {
             request.add("ENTRIESADDED");
             request.add(one("0", "10", "1000", "-1", "x"));
         }
-        if (chance(30)) {
+        if (random(30)) {
             request.add("MAXDELETEDID");
             request.add(id());
         }
@@ -159,18 +159,18 @@ final class RandomStreamCommands {
     }
 
     private List<String> streams(List<String> request, String mark) {
-        int streams = chance(80) ? 1 : 2;
+        int streams = random(80) ? 1 : 2;
         for (int i = 0; i < streams; i++) {
             request.add(key());
         }
         for (int i = 0; i < streams; i++) {
-            request.add(chance(70) ? mark.equals("$") ? id() : mark : chance(60) ? id() : one("$", ">", "0"));
+            request.add(random(70) ? mark.equals("$") ? id() : mark : random(60) ? id() : one("$", ">", "0"));
         }
         return request;
     }
 
     private List<String> create() {
-        List<String> request = new ArrayList<>(List.of("XGROUP", "CREATE", key(), group(), chance(40) ? "$" : id()));
+        List<String> request = new ArrayList<>(List.of("XGROUP", "CREATE", key(), group(), random(40) ? "$" : id()));
         maybe(request, 50, "MKSTREAM");
         maybe(request, 20, "ENTRIESREAD", one("-1", "0", "3", "-2", "x"));
         return request;
@@ -178,7 +178,7 @@ final class RandomStreamCommands {
 
     private List<String> xpending() {
         List<String> request = new ArrayList<>(List.of("XPENDING", key(), group()));
-        if (chance(70)) {
+        if (random(70)) {
             maybe(request, 30, "IDLE", one("0", "50000000", "x"));
             request.addAll(List.of(edge("-"), edge("+"), count()));
             maybe(request, 40, consumer());
@@ -223,7 +223,7 @@ final class RandomStreamCommands {
     private List<String> other() {
         return switch (random.nextInt(8)) {
             case 0 -> List.of("SET", "text", "x");
-            case 1 -> chance(20) ? List.of("DEL", key()) : List.of("EXISTS", key());
+            case 1 -> random(20) ? List.of("DEL", key()) : List.of("EXISTS", key());
             case 2 -> List.of("COPY", key(), key(), "REPLACE");
             case 3 -> List.of("RENAME", key(), key());
             case 4 -> List.of("OBJECT", "ENCODING", key());
@@ -248,17 +248,17 @@ final class RandomStreamCommands {
     }
 
     private void maybe(List<String> request, int percent, String... words) {
-        if (chance(percent)) {
+        if (random(percent)) {
             request.addAll(List.of(words));
         }
     }
 
     private String key() {
-        return chance(90) ? KEYS.get(random.nextInt(3)) : one("text", "none", "s");
+        return random(90) ? KEYS.get(random.nextInt(3)) : one("text", "none", "s");
     }
 
     private String group() {
-        return chance(85) ? GROUPS.get(random.nextInt(2)) : GROUPS.get(random.nextInt(GROUPS.size()));
+        return random(85) ? GROUPS.get(random.nextInt(2)) : GROUPS.get(random.nextInt(GROUPS.size()));
     }
 
     private String consumer() {
@@ -266,33 +266,33 @@ final class RandomStreamCommands {
     }
 
     private String count() {
-        return chance(90) ? String.valueOf(random.nextInt(6)) : one("100", "-1", "x", "9223372036854775807");
+        return random(90) ? String.valueOf(random.nextInt(6)) : one("100", "-1", "x", "9223372036854775807");
     }
 
     private String idle() {
-        return chance(60) ? "0" : one("50000000", "-1", "x", "99999999999");
+        return random(60) ? "0" : one("50000000", "-1", "x", "99999999999");
     }
 
     private String id() {
-        if (chance(6)) {
+        if (random(6)) {
             return NO_IDS.get(random.nextInt(NO_IDS.size()));
         }
-        if (chance(6)) {
+        if (random(6)) {
             return EDGE_IDS.get(random.nextInt(EDGE_IDS.size()));
         }
         long ms = Math.max(0, top - random.nextInt(40));
-        return ms + (chance(70) ? "" : "-" + random.nextInt(3));
+        return ms + (random(70) ? "" : "-" + random.nextInt(3));
     }
 
     private String edge(String open) {
-        return chance(40) ? open : chance(30) ? "(" + id() : id();
+        return random(40) ? open : random(30) ? "(" + id() : id();
     }
 
     private String one(String... choices) {
         return choices[random.nextInt(choices.length)];
     }
 
-    private boolean chance(int percent) {
+    private boolean random(int percent) {
         return random.nextInt(100) < percent;
     }
 }

@@ -14,7 +14,7 @@ final class RecordedStream extends EffectOutput implements KeyspaceListener {
 
     RecordedStream(EngineServer engine) {
         this.engine = engine;
-        engine.witness(effects);
+        engine.recorder(effects);
         engine.keyspace().listener(this);
     }
 

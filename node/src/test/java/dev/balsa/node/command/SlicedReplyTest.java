@@ -81,7 +81,7 @@ class SlicedReplyTest {
         while (keyspace.reclaim(1_000)) {
             // Until all is given back.
         }
-        assertThat(keyspace.space().heldBackBytes()).isZero();
+        assertThat(keyspace.space().deferredBytes()).isZero();
         assertThat(keyspace.space().heapBytes()).isZero();
         keyspace.clear();
         while (keyspace.reclaim(1_000)) {

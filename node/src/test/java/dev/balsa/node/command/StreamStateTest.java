@@ -108,7 +108,7 @@ class StreamStateTest {
             keyspace.time(now, now);
             Args args = Args.of(requests.get(i).toArray(new String[0]));
             Command command = Commands.TABLE.find(args);
-            if (command != null && command.spec().accepts(args.count()) && !command.isElsewhere()) {
+            if (command != null && command.spec().accepts(args.count()) && !command.rejectIfNotOwned()) {
                 reply.reset();
                 command.body().run(Commands.call(keyspace, args, reply).next(0, i));
                 replies.add(Arrays.toString(reply.copy()));

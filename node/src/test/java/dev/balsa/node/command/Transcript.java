@@ -41,7 +41,7 @@ final class Transcript {
             String expected,
             boolean unordered,
             boolean differs,
-            boolean moments,
+            boolean cuts,
             boolean any) {}
 
     private static final Pattern SECONDS = Pattern.compile("(.*\\(integer\\) )(\\d+)");
@@ -67,10 +67,10 @@ final class Transcript {
             }
             boolean unordered = before.stream().anyMatch(l -> l.equals("! unordered"));
             boolean differs = before.stream().anyMatch(l -> l.startsWith("! differs "));
-            boolean moments = before.stream().anyMatch(l -> l.equals("! moments"));
+            boolean cuts = before.stream().anyMatch(l -> l.equals("! moments"));
             boolean any = before.stream().anyMatch(l -> l.startsWith("! any "));
             before.add(line);
-            steps.add(new Step(before, split(line.substring(2)), String.join("\n", reply), unordered, differs, moments,
+            steps.add(new Step(before, split(line.substring(2)), String.join("\n", reply), unordered, differs, cuts,
                     any));
             before = new ArrayList<>();
         }
@@ -96,7 +96,7 @@ final class Transcript {
             boolean right = step.any()
                     ? !(reply instanceof Reply.Failure)
                     : same(reply.shown(), step) || !server.hasVirtualTime() && isOfALaterMoment(reply.shown(), step);
-            boolean compared = !(reference && step.differs()) && (server.hasVirtualTime() || !step.moments());
+            boolean compared = !(reference && step.differs()) && (server.hasVirtualTime() || !step.cuts());
             if (compared && !right) {
                 wrong.add(file.getFileName() + ": " + step.before().getLast()
                         + "\nexpected " + step.expected() + "\nbut was  " + reply.shown());
@@ -117,7 +117,7 @@ final class Transcript {
             String ourReply = ours.call(step.request()).shown();
             step.before().forEach(line -> text.append(line).append('\n'));
             if (!step.any()) {
-                text.append(step.differs() || step.moments() ? ourReply : theirReply).append('\n');
+                text.append(step.differs() || step.cuts() ? ourReply : theirReply).append('\n');
             }
         }
         after.forEach(line -> text.append(line).append('\n'));

@@ -31,7 +31,8 @@ final class UpCluster implements AutoCloseable {
     UpCluster(Path directory) throws IOException {
         log = directory.resolve("up.log");
         configure(directory.resolve("up"));
-        process = LocalProcess.balsa(log, List.of(), List.of("up", "--port", String.valueOf(ports.front()), "--groups",
+        process = LocalProcess.balsa(log, List.of(),
+                List.of("up", "--port", String.valueOf(ports.frontend()), "--groups",
                 "1", "--dir", directory.resolve("up").toString())).start();
         Awaitility.await().atMost(START_SECONDS_MAX, TimeUnit.SECONDS).until(this::isReady);
     }
@@ -65,8 +66,8 @@ final class UpCluster implements AutoCloseable {
     }
 
     /** A connection to the front. */
-    RespConnection front() throws IOException {
-        return new RespConnection(ports.front());
+    RespConnection frontend() throws IOException {
+        return new RespConnection(ports.frontend());
     }
 
     /** A connection to the port for plain clients of a node that does not lead, a front itself. */

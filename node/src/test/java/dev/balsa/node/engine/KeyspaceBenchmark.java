@@ -68,7 +68,8 @@ public class KeyspaceBenchmark {
             set(keys[i], i % 2 == 0 ? 0 : HOUR_MILLIS + i);
         }
         for (int i = 0; i < WAITING; i++) {
-            keyspace.waiters().add(0, new Waiters.Wish(Waiters.Kind.LIST, NO_GROUP, List.of(keys[i]), HOUR_MILLIS + i, keys[i]));
+            keyspace.waiters().add(0,
+                    new Waiters.BlockRequest(Waiters.Kind.LIST, NO_GROUP, List.of(keys[i]), HOUR_MILLIS + i, keys[i]));
         }
         for (int i = 0; i < blobs.length; i++) {
             blobs[i] = slabs.allocate(8 + random.nextInt(120));
@@ -111,7 +112,7 @@ public class KeyspaceBenchmark {
     @Benchmark
     public boolean moveDeadline() {
         byte[] key = any();
-        return db.setDeadline(key, 0, key.length, HOUR_MILLIS + random.nextInt(KEYS));
+        return db.setExpiry(key, 0, key.length, HOUR_MILLIS + random.nextInt(KEYS));
     }
 
     @Benchmark
@@ -134,7 +135,7 @@ public class KeyspaceBenchmark {
     public void waitAndLeave() {
         byte[] key = any();
         Waiters waiters = keyspace.waiters();
-        waiters.add(0, new Waiters.Wish(Waiters.Kind.LIST, NO_GROUP, List.of(key), HOUR_MILLIS, key));
+        waiters.add(0, new Waiters.BlockRequest(Waiters.Kind.LIST, NO_GROUP, List.of(key), HOUR_MILLIS, key));
         Waiters.Key place = new Waiters.Key(0, ByteBuffer.wrap(key));
         waiters.remove(waiters.queue(place, waiters.topics(place).getFirst()).getLast());
     }

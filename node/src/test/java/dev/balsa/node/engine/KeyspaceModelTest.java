@@ -138,7 +138,7 @@ class KeyspaceModelTest {
             }
             case SET_DEADLINE -> {
                 long deadline = random.nextInt(3) == 0 ? 0 : now + 1 + random.nextInt(5_000);
-                assertThat(database.setDeadline(k, 2, length, deadline)).isEqualTo(old != null);
+                assertThat(database.setExpiry(k, 2, length, deadline)).isEqualTo(old != null);
                 map.computeIfPresent(key, (_, value) -> new Value(value.text, deadline));
             }
             case COPY -> {
@@ -185,7 +185,7 @@ class KeyspaceModelTest {
         }
         if (random.nextBoolean()) {
             expired.clear();
-            while (keyspace.nextDeadlineMillis() <= now) {
+            while (keyspace.nextExpiryMillis() <= now) {
                 keyspace.removeDue(1 + random.nextInt(5));
             }
             assertThat(expired).containsAll(due);
@@ -228,7 +228,7 @@ class KeyspaceModelTest {
             String text = entry.isInteger()
                     ? Long.toString(entry.integer())
                     : string(entry.segment().asSlice(entry.valueOffset(), entry.valueLength()).toArray(ValueLayout.JAVA_BYTE));
-            seen.get(database).put(string(key), new Value(text, entry.deadlineMillis()));
+            seen.get(database).put(string(key), new Value(text, entry.expireAtMillis()));
         });
         assertThat(seen).isEqualTo(frozen);
         snapshot.close();
@@ -273,7 +273,7 @@ class KeyspaceModelTest {
         }
         assertThat(ref).isNotEqualTo(Keyspace.MISSING);
         assertThat(text(database, ref)).isEqualTo(expected.text);
-        assertThat(database.deadlineMillis(ref)).isEqualTo(expected.deadline);
+        assertThat(database.expireAtMillis(ref)).isEqualTo(expected.deadline);
         assertThat(key(database, ref)).isEqualTo(k);
     }
 

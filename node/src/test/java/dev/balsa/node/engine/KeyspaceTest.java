@@ -67,7 +67,7 @@ class KeyspaceTest {
         assertThat(database.size()).isEqualTo(1);
         assertThat(keyspace.removeDue(10)).isEqualTo(1);
         assertThat(database.size()).isZero();
-        assertThat(keyspace.nextDeadlineMillis()).isEqualTo(Long.MAX_VALUE);
+        assertThat(keyspace.nextExpiryMillis()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -76,11 +76,11 @@ class KeyspaceTest {
         keyspace.listener((db, key) -> expired.add(db + ":" + new String(key, StandardCharsets.US_ASCII)));
         set("a", "12", NOW + 10);
         keyspace.time(NOW + 10, NOW + 10);
-        assertThat(database.setDeadline(bytes("a"), 0, 1, 0)).isFalse();
+        assertThat(database.setExpiry(bytes("a"), 0, 1, 0)).isFalse();
         assertThat(expired).containsExactly("0:a");
         assertThat(database.setRange(bytes("a"), 0, 1, 1, bytes("b"), 0, 1)).isEqualTo(2);
         assertThat(value("a")).isEqualTo("\0b");
-        assertThat(database.deadlineMillis(find("a"))).isZero();
+        assertThat(database.expireAtMillis(find("a"))).isZero();
     }
 
     @Test
@@ -100,14 +100,14 @@ class KeyspaceTest {
                     model.computeIfAbsent(deadline, _ -> new HashSet<>()).add(key);
                 }
             }
-            assertThat(keyspace.nextDeadlineMillis()).isLessThanOrEqualTo(model.firstKey());
+            assertThat(keyspace.nextExpiryMillis()).isLessThanOrEqualTo(model.firstKey());
             now = random.nextInt(4) == 0 ? model.firstKey() : now + (random.nextLong() >>> (24 + random.nextInt(40)));
             keyspace.time(now, now);
             Set<String> due = new TreeSet<>();
             model.headMap(now, true).values().forEach(due::addAll);
             model.headMap(now, true).clear();
             removed.clear();
-            while (keyspace.nextDeadlineMillis() <= now) {
+            while (keyspace.nextExpiryMillis() <= now) {
                 int limit = 1 + random.nextInt(20);
                 assertThat(keyspace.removeDue(limit)).isLessThanOrEqualTo(limit);
             }
@@ -271,10 +271,10 @@ class KeyspaceTest {
                     })
                     .isInstanceOf(OutOfSpaceException.class);
             long size = db.size();
-            assertThat(db.sizeWithDeadline()).isEqualTo(size);
+            assertThat(db.sizeWithExpiry()).isEqualTo(size);
             assertThat(db.find(bytes("k" + size), 0, ("k" + size).length())).isZero();
             small.time(NOW + 5, NOW + 5);
-            while (small.nextDeadlineMillis() <= NOW + 5) {
+            while (small.nextExpiryMillis() <= NOW + 5) {
                 small.removeDue(100);
             }
             assertThat(small.heldBytes()).isZero();

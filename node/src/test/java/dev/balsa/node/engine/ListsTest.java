@@ -81,14 +81,14 @@ class ListsTest {
         keyspace.limits(new EncodingLimits(128, 64, 512, 128, 64, 128, 64, 4, 4096, 100, 3000));
         byte[] key = bytes("k");
         push(key, "v");
-        db.setDeadline(key, 0, key.length, 5_000);
+        db.setExpiry(key, 0, key.length, 5_000);
         for (int i = 0; i < 9; i++) {
             push(key, "v");
         }
-        assertThat(db.deadlineMillis(find(key))).isEqualTo(5_000);
+        assertThat(db.expireAtMillis(find(key))).isEqualTo(5_000);
         open(key).trim(1, 2);
         assertThat(encoding(key)).isEqualTo("listpack");
-        assertThat(db.deadlineMillis(find(key))).isEqualTo(5_000);
+        assertThat(db.expireAtMillis(find(key))).isEqualTo(5_000);
     }
 
     private void change(Random random, int number) {

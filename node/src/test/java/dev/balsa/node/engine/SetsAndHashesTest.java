@@ -95,20 +95,20 @@ class SetsAndHashesTest {
                     db.hashes().put(name, 0, 2, name, 0, 2);
                 }
                 counts(db, 0, 0);
-                db.hashes().setDeadline(new byte[] {'f', 0}, 0, 2, now + 100);
+                db.hashes().setExpiry(new byte[] {'f', 0}, 0, 2, now + 100);
                 counts(db, 0, 1);
-                db.setDeadline(key, 0, 1, now + 200);
+                db.setExpiry(key, 0, 1, now + 200);
                 counts(db, 1, 1);
                 db.copy(db.find(key, 0, 1), db, other, 0, 1);
                 counts(db, 2, 2);
                 assertThat(db.remove(other, 0, 1)).isTrue();
-                db.setDeadline(key, 0, 1, 0);
+                db.setExpiry(key, 0, 1, 0);
                 counts(db, 0, 1);
                 db.hashes().open(key, 0, 1, db.find(key, 0, 1));
-                db.hashes().setDeadline(new byte[] {'f', 0}, 0, 2, 0);
+                db.hashes().setExpiry(new byte[] {'f', 0}, 0, 2, 0);
                 counts(db, 0, 0);
-                db.hashes().setDeadline(new byte[] {'f', 0}, 0, 2, now + 100);
-                db.setDeadline(key, 0, 1, now + 50);
+                db.hashes().setExpiry(new byte[] {'f', 0}, 0, 2, now + 100);
+                db.setExpiry(key, 0, 1, now + 50);
                 counts(db, 1, 1);
                 assertThat(db.remove(key, 0, 1)).isTrue();
                 counts(db, 0, 0);
@@ -117,8 +117,8 @@ class SetsAndHashesTest {
     }
 
     private static void counts(Database db, int keys, int hashes) {
-        assertThat(db.sizeWithDeadline()).isEqualTo(keys);
-        assertThat(db.sizeWithFieldDeadlines()).isEqualTo(hashes);
+        assertThat(db.sizeWithExpiry()).isEqualTo(keys);
+        assertThat(db.sizeWithFieldExpiry()).isEqualTo(hashes);
     }
 
     @Test
@@ -273,17 +273,17 @@ class SetsAndHashesTest {
         if (kind < 6) {
             boolean added = engine.put(f, 0, f.length, v, 0, v.length);
             assertThat((model.put(field, value) == null) == added || !modelled).isTrue();
-            noteDeadline(key, field, 0, modelled);
+            noteExpiry(key, field, 0, modelled);
         } else if (kind < 8) {
             boolean there = ref != Keyspace.MISSING && engine.find(engine.ref(), f, 0, f.length);
             assertThat(there == model.containsKey(field) || !modelled).isTrue();
             long deadline = random.nextInt(3) == 0 ? 0 : now + 1 + random.nextInt(200);
             if (there) {
-                engine.setDeadline(f, 0, f.length, deadline);
-                noteDeadline(key, field, deadline, modelled);
+                engine.setExpiry(f, 0, f.length, deadline);
+                noteExpiry(key, field, deadline, modelled);
             }
         } else if (kind < 9) {
-            noteDeadline(key, field, 0, modelled);
+            noteExpiry(key, field, 0, modelled);
             boolean removed = engine.remove(f, 0, f.length);
             assertThat((model.remove(field) != null) == removed || !modelled).isTrue();
         } else if (engine.exists()) {
@@ -293,7 +293,7 @@ class SetsAndHashesTest {
         }
     }
 
-    private void noteDeadline(byte[] key, String field, long deadline, boolean modelled) {
+    private void noteExpiry(byte[] key, String field, long deadline, boolean modelled) {
         if (!modelled) {
             return;
         }
@@ -344,7 +344,7 @@ class SetsAndHashesTest {
             fields.forEach((field, value) -> {
                 assertThat(db.hashes().find(ref, bytes(field), 0, field.length())).isTrue();
                 assertThat(string(db.hashes().value().copy())).isEqualTo(value);
-                assertThat(db.hashes().deadline()).isEqualTo(deadlines.getOrDefault(key + "/" + field, 0L));
+                assertThat(db.hashes().expireAt()).isEqualTo(deadlines.getOrDefault(key + "/" + field, 0L));
             });
         });
     }

@@ -135,7 +135,7 @@ class SlotStatesTest {
     private void lead(World now, List<World> all) {
         int attempt = now.leader;
         int waiting = ask(now.source, "departure",
-                slots -> slots.departure() == null ? 0 : (int) slots.departure().attempt())[1];
+                slots -> slots.outgoing() == null ? 0 : (int) slots.outgoing().attempt())[1];
         if (waiting == 0) {
             int pieces = now.pieces / (attempt == 1 ? 1 : 10) % 10;
             boolean there = pieces > 0 && (now.heard >>> bit(attempt, pieces) & 1) == 1;
@@ -253,12 +253,12 @@ class SlotStatesTest {
 
     private boolean takes(SlotStates slots, int attempt, int piece) {
         for (int any = 1; any < 9 && mistake == Mistake.PIECES_OUT_OF_ORDER; any++) {
-            if (slots.takes(0, attempt, any)) {
+            if (slots.tryAccept(0, attempt, any)) {
                 return true;
             }
         }
-        return slots.takes(0, attempt, piece)
-                || mistake == Mistake.PIECES_OF_ANOTHER_ATTEMPT && slots.takes(0, 3 - attempt, piece);
+        return slots.tryAccept(0, attempt, piece)
+                || mistake == Mistake.PIECES_OF_ANOTHER_ATTEMPT && slots.tryAccept(0, 3 - attempt, piece);
     }
 
     private static World target(World now, int state, int copied, int answer) {

@@ -3,20 +3,20 @@ package dev.balsa.node.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.proxy.figure.Figure;
 import dev.balsa.proxy.figure.InfoName;
+import dev.balsa.proxy.figure.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InfoLayoutTest {
-    private final List<Figure<Integer>> table = new ArrayList<>();
+    private final List<Metric<Integer>> table = new ArrayList<>();
 
     private void add(String section, String field) {
         table.add(new InfoName<Integer>(section, field).number(of -> of));
     }
 
-    private static List<String> names(List<Figure<Integer>> figures) {
+    private static List<String> names(List<Metric<Integer>> figures) {
         return figures.stream().map(figure -> figure.name().field()).toList();
     }
 

@@ -3,7 +3,7 @@ package dev.balsa.node.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cluster.LeaderTable;
-import dev.balsa.node.replication.GroupFigures;
+import dev.balsa.node.replication.GroupStats;
 import dev.balsa.node.replication.GroupTimes;
 import dev.balsa.node.replication.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -31,8 +31,8 @@ class ReadinessTest {
     private @Nullable String unready(Readiness.Members members) {
         GroupStatus raft = new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(),
                 problem);
-        GroupFigures data = new GroupFigures(List.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
-                new GroupFigures.Scripts(0, 0, 0, 0), 0);
+        GroupStats data = new GroupStats(List.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+                new GroupStats.Scripts(0, 0, 0, 0), 0);
         GroupState group = new GroupState(map.groups().getFirst(), null, 0, raft, data,
                 new SavedState.View(0, true, -1, 0, 0, 0),
                 new GroupTimes());
@@ -65,7 +65,7 @@ class ReadinessTest {
 
     @Test
     void who_lacks_much_of_what_the_leader_has_is_not_ready() {
-        leaders.heard(2, 1, "b..invalid:6");
+        leaders.onLeader(2, 1, "b..invalid:6");
         assertThat(unready((address, _) -> committed(address, APPLIED + 81_000)))
                 .isEqualTo("group 2 is 81,000 entries behind");
         assertThat(unready((address, _) -> committed(address, APPLIED + 10))).isNull();
@@ -73,7 +73,7 @@ class ReadinessTest {
 
     @Test
     void a_leader_that_does_not_answer_serves_nobody_here() {
-        leaders.heard(2, 1, "b..invalid:6");
+        leaders.onLeader(2, 1, "b..invalid:6");
         assertThat(unready((_, _) -> CompletableFuture.failedFuture(new IOException("no"))))
                 .isEqualTo("group 2 is led at b..invalid:5, which does not answer");
     }

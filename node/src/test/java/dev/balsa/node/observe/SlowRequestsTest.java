@@ -74,7 +74,7 @@ class SlowRequestsTest {
             slow.spans(new SpanExport("http://127.0.0.1:" + collector.getAddress().getPort(), "n1"));
             slow.thresholdMillis(10);
             ran("secret", 1_000, 1_030);
-            slow.tell();
+            slow.notifyListeners();
             String body = Objects.requireNonNull(taken.poll(30, TimeUnit.SECONDS));
             assertThat(body).startsWith("{\"resourceSpans\":[").contains("\"name\":\"GET\",\"kind\":2",
                     "\"startTimeUnixNano\":\"999970000000\",\"endTimeUnixNano\":\"1000000000000\"",

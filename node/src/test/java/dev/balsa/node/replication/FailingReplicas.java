@@ -185,7 +185,8 @@ public final class FailingReplicas {
             view.forEach((database, entry) -> {
                 byte[] key = entry.segment().asSlice(entry.keyOffset(), entry.keyLength()).toArray(ValueLayout.JAVA_BYTE);
                 keys.put(database + " " + new String(key, StandardCharsets.ISO_8859_1),
-                        entry.deadlineMillis() + " " + new String(DumpPayload.dump(entry), StandardCharsets.ISO_8859_1));
+                        entry.expireAtMillis() + " "
+                                + new String(DumpPayload.dump(entry), StandardCharsets.ISO_8859_1));
             });
         }
         return keys;

@@ -19,7 +19,8 @@ final class FaultyCode extends ClassLoader {
     private static final String OURS = "dev.balsa.";
     private static final String COMMANDS = "dev.balsa.node.command.";
     /** What runs commands, and what each replica compiles when it first needs it. */
-    private static final List<String> SOUND = List.of("Call", "Execution", "Mending", "ReadyKeys", "NumberedCommands",
+    private static final List<String> SOUND =
+            List.of("Call", "Execution", "FailedCommandRepair", "ReadyKeys", "SessionTracker",
             "CommandSlots", "CommandTable", "Scripting", "ScriptGlobals", "CompiledScript", "FunctionIndex",
             "FunctionCommands", "RedisLibrary");
     private static final ClassDesc FAULTS = ClassDesc.of(Faults.class.getName());

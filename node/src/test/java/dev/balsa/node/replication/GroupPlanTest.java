@@ -2,8 +2,8 @@ package dev.balsa.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.shared.GroupPlan;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.ClusterSpec;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,50 +21,52 @@ final class GroupPlanTest {
     @TempDir
     Path directory = Path.of("");
 
-    private void set(GroupPlan plan) {
+    private void set(ClusterSpec plan) {
         log.apply(1_000, Args.of("BALSA".getBytes(StandardCharsets.US_ASCII),
                 "SETGROUPS".getBytes(StandardCharsets.US_ASCII), plan.toBytes()));
     }
 
-    private GroupPlan inForce() {
+    private ClusterSpec inForce() {
         return log.keyspace().cluster().groups();
     }
 
     @Test
     void of_two_who_change_it_at_once_one_has_to_look_again_and_a_restart_keeps_it() throws IOException {
-        GroupPlan first = GroupPlan.NONE.wish(3, List.of(0));
+        ClusterSpec first = ClusterSpec.NONE.withGroupCount(3, List.of(0));
         set(first);
-        set(GroupPlan.NONE.wish(5, List.of(0)));
+        set(ClusterSpec.NONE.withGroupCount(5, List.of(0)));
         assertThat(inForce()).isEqualTo(first);
-        GroupPlan founding = first.found(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
+        ClusterSpec founding = first.found(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
         set(founding);
         log.restart(directory);
         assertThat(inForce()).isEqualTo(founding);
-        assertThat(founding.founding().keySet()).containsExactly(1, 2);
+        assertThat(founding.bootstrapping().keySet()).containsExactly(1, 2);
     }
 
     @Test
-    void what_is_wished_of_nodes_stays_until_they_are_gone() throws IOException {
-        Wishes wishes = Wishes.NONE.drain("a", true).lead(1, "b").with(new Wishes.Spread(3, "b"))
-                .with(Wishes.Balance.OFF).choose(0, "b");
-        set(GroupPlan.NONE.wish(3, List.of(0)).with(wishes));
-        assertThat(inForce()).isEqualTo(GroupPlan.NONE);
-        set(GroupPlan.NONE.with(wishes));
+    void what_is_desired_of_nodes_stays_until_they_are_gone() throws IOException {
+        PlacementPolicy policy = PlacementPolicy.NONE.drain("a", true).lead(1, "b")
+                .with(new PlacementPolicy.Spread(3, "b"))
+                .with(PlacementPolicy.Balance.OFF).choose(0, "b");
+        set(ClusterSpec.NONE.withGroupCount(3, List.of(0)).with(policy));
+        assertThat(inForce()).isEqualTo(ClusterSpec.NONE);
+        set(ClusterSpec.NONE.with(policy));
         log.restart(directory);
-        assertThat(inForce().wishes()).isEqualTo(wishes).isEqualTo(Wishes.of(wishes.text()));
-        assertThat(wishes.about(List.of("a", "c"), List.of(0, 1)).text())
+        assertThat(inForce().policy()).isEqualTo(policy).isEqualTo(PlacementPolicy.of(policy.text()));
+        assertThat(policy.about(List.of("a", "c"), List.of(0, 1)).text())
                 .isEqualTo("drained=a replicas=3: balance=OFF");
-        assertThat(wishes.drain("a", false).lead(1, null).with(Wishes.Spread.ALL).with(Wishes.Balance.ON))
-                .isEqualTo(Wishes.NONE.choose(0, "b"));
+        assertThat(policy.drain("a", false).lead(1, null).with(PlacementPolicy.Spread.ALL)
+                .with(PlacementPolicy.Balance.ON))
+                .isEqualTo(PlacementPolicy.NONE.choose(0, "b"));
     }
 
     @Test
     void no_group_ever_gets_the_number_of_another_one() {
-        GroupPlan fewer = GroupPlan.NONE.wish(1, List.of(0, 1, 2)).wish(0, List.of(0));
+        ClusterSpec fewer = ClusterSpec.NONE.withGroupCount(1, List.of(0, 1, 2)).withGroupCount(0, List.of(0));
         List<List<String>> two = List.of(List.of("a"), List.of("a"));
-        assertThat(fewer.found(List.of(0), two).founding().keySet()).containsExactly(3, 4);
-        GroupPlan givenUp = fewer.found(List.of(0), two).givenUp();
+        assertThat(fewer.found(List.of(0), two).bootstrapping().keySet()).containsExactly(3, 4);
+        ClusterSpec givenUp = fewer.found(List.of(0), two).givenUp();
         assertThat(givenUp.isDone()).isTrue();
-        assertThat(givenUp.found(List.of(0), two.subList(0, 1)).founding().keySet()).containsExactly(5);
+        assertThat(givenUp.found(List.of(0), two.subList(0, 1)).bootstrapping().keySet()).containsExactly(5);
     }
 }

@@ -108,7 +108,7 @@ class ReleasedBytesTest {
         });
         Call call = new Call(keyspace, args, reply, scripting).next(0, 1);
         command.run(command.spec().isWrite() ? call.mayWait() : call);
-        Waiters.Wish wish = call.wish();
+        Waiters.BlockRequest wish = call.blockRequest();
         return wish == null ? encode(reply.copy()) : "(waiter " + keyspace.waiters().add(0, wish) + ")";
     }
 

@@ -149,9 +149,9 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("FLUSHALL"));
         commit();
         awaitOnLoop(() -> keyspace.space().heapBytes() == 0);
-        assertThat(keyspace.space().heldBackBytes()).isGreaterThan(5_000 * 10);
+        assertThat(keyspace.space().deferredBytes()).isGreaterThan(5_000 * 10);
         onLoop(left::cancel);
-        assertThat(keyspace.space().heldBackBytes()).isZero();
+        assertThat(keyspace.space().deferredBytes()).isZero();
         awaitOnLoop(() -> keyspace.usedBytes() == 0);
     }
 
@@ -253,7 +253,7 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("SET", "a", "1", "PX", "100"));
         commit();
         // The index of deadlines knows a new one roughly until housekeeping has sorted it in.
-        awaitOnLoop(() -> keyspace.nextDeadlineMillis() > wallMillis);
+        awaitOnLoop(() -> keyspace.nextExpiryMillis() > wallMillis);
         onLoop(group::tickIfDue);
         assertThat(raft.proposed).isEmpty();
         wallMillis += 2_000;

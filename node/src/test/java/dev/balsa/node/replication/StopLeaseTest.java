@@ -2,7 +2,7 @@ package dev.balsa.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.shared.StopLease;
+import dev.balsa.node.engine.shared.RestartLease;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class StopLeaseTest {
         log.apply(millis, Args.of(words));
     }
 
-    private StopLease lease() {
+    private RestartLease lease() {
         return log.keyspace().cluster().stopLease();
     }
 
@@ -33,7 +33,7 @@ final class StopLeaseTest {
     void one_node_has_it_for_a_minute_of_log_time_or_until_it_is_back() {
         apply(1_000, "BALSA", "LEASE", ONE, "60000");
         apply(2_000, "BALSA", "LEASE", TWO, "60000", "-1");
-        StopLease first = new StopLease(ONE, 1_000, 61_000);
+        RestartLease first = new RestartLease(ONE, 1_000, 61_000);
         assertThat(lease()).isEqualTo(first);
         apply(60_999, "BALSA", "LEASE", TWO, "0");
         assertThat(lease()).isEqualTo(first);
@@ -44,21 +44,21 @@ final class StopLeaseTest {
         apply(62_000, "BALSA", "LEASE", "3".repeat(40), "60000", "61000");
         assertThat(lease().holder()).isEqualTo(ONE);
         apply(63_000, "BALSA", "LEASE", ONE, "0");
-        assertThat(lease()).isEqualTo(StopLease.NONE);
+        assertThat(lease()).isEqualTo(RestartLease.NONE);
     }
 
     @Test
     void a_replica_that_was_restored_knows_it() throws IOException {
         apply(1_000, "BALSA", "LEASE", ONE, "60000");
-        StopLease before = lease();
+        RestartLease before = lease();
         log.restart(directory);
-        assertThat(lease()).isEqualTo(before).isNotEqualTo(StopLease.NONE);
+        assertThat(lease()).isEqualTo(before).isNotEqualTo(RestartLease.NONE);
     }
 
     @Test
     void what_is_no_node_gets_none() {
         apply(1_000, "BALSA", "LEASE", "x y", "60000");
         apply(1_000, "BALSA", "LEASE", ONE, "soon");
-        assertThat(lease()).isEqualTo(StopLease.NONE);
+        assertThat(lease()).isEqualTo(RestartLease.NONE);
     }
 }

@@ -177,7 +177,7 @@ class RedisDataTest {
         }
     }
 
-    private final class Heard implements RedisData.Hearer {
+    private final class Heard implements RedisData.Listener {
         @Override
         public void odd(String line) {
             odd.add(line);

@@ -39,9 +39,9 @@ public final class EntryHeader {
     /** From here on programs know {@link #SLOTS} and BALSA SLOTS. */
     public static final int READS_SLOTS = 5;
     /** From here on programs know {@link #SENDERS} and BALSA SENDER. */
-    public static final int READS_SENDERS = 6;
+    public static final int READS_SESSIONS = 6;
     /** From here on programs know BALSA LEND and BALSA SETTLE, which need no flag. */
-    public static final int READS_LOANS = 7;
+    public static final int READS_TRANSACTIONS = 7;
     /** From here on programs know BALSA SLOTRUN, which needs no flag. */
     public static final int READS_LARGE_MOVES = 8;
     /** From here on programs know {@link #LEVEL_3}. */

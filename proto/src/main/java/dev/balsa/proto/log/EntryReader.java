@@ -24,7 +24,7 @@ public final class EntryReader {
     private boolean numbered;
     private int runAt;
     private int runLeft;
-    private long sender;
+    private long sessionId;
     private long number;
 
     /**
@@ -60,7 +60,7 @@ public final class EntryReader {
         database = 0;
         runAt = start + EntryHeader.BYTES;
         runLeft = 0;
-        sender = 0;
+        sessionId = 0;
         number = 0;
         if (size < EntryHeader.BYTES) {
             throw new EntryFormatException(size + " bytes are less than a header", size);
@@ -192,7 +192,7 @@ public final class EntryReader {
         if (runLeft == 0) {
             boolean more = runAt < start + EntryHeader.BYTES + runs() * EntryHeader.RUN_BYTES;
             long run = more ? (long) EntryWriter.LONG.get(array, runAt + Long.BYTES) : Integer.MAX_VALUE;
-            sender = more ? (long) EntryWriter.LONG.get(array, runAt) : 0;
+            sessionId = more ? (long) EntryWriter.LONG.get(array, runAt) : 0;
             number = run >>> EntryWriter.RUN_BITS;
             runLeft = (int) run & (more ? EntryWriter.RUN_MAX : Integer.MAX_VALUE);
             if (runLeft == 0) {
@@ -204,8 +204,8 @@ public final class EntryReader {
     }
 
     /** Who has given a number to the command which {@link #next} gave last; 0: nobody. */
-    public long sender() {
-        return sender;
+    public long sessionId() {
+        return sessionId;
     }
 
     /** That number. */

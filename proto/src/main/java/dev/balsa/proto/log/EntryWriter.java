@@ -38,7 +38,7 @@ public final class EntryWriter {
     private int flags;
     private int slotsVersion;
     /** Commands that the runs of numbers reach to. */
-    private int numbered;
+    private int sequence;
 
     /** Begins a new entry. What {@link #finish} returned stays untouched. */
     public void reset() {
@@ -51,7 +51,7 @@ public final class EntryWriter {
         runCount = 0;
         flags = 0;
         slotsVersion = 0;
-        numbered = 0;
+        sequence = 0;
     }
 
     /**
@@ -65,7 +65,7 @@ public final class EntryWriter {
         }
         if (args.isRespArray()) {
             int size = args.end() - args.start();
-            room(size);
+            ensureCapacity(size);
             System.arraycopy(args.array(), args.start(), commands, length, size);
             length += size;
         } else {
@@ -96,10 +96,10 @@ public final class EntryWriter {
      * @param sender not 0
      * @param number of 47 bits
      */
-    public void numbered(long sender, long number) {
+    public void sequence(long sender, long number) {
         flags |= EntryHeader.SENDERS;
-        if (numbered < count - 1) {
-            run(0, 0, count - 1 - numbered);
+        if (sequence < count - 1) {
+            run(0, 0, count - 1 - sequence);
         }
         int last = 2 * runCount - 1;
         boolean follows = last > 0 && runs[last - 1] == sender
@@ -110,7 +110,7 @@ public final class EntryWriter {
         } else {
             run(sender, number, 1);
         }
-        numbered = count;
+        sequence = count;
     }
 
     private void run(long sender, long first, int length) {
@@ -205,7 +205,7 @@ public final class EntryWriter {
 
     private void argument(byte[] array, int offset, int size) {
         header('$', size);
-        room(size + 2L);
+        ensureCapacity(size + 2L);
         System.arraycopy(array, offset, commands, length, size);
         length += size;
         commands[length++] = '\r';
@@ -213,7 +213,7 @@ public final class EntryWriter {
     }
 
     private void header(char type, int number) {
-        room(16);
+        ensureCapacity(16);
         commands[length++] = (byte) type;
         int divisor = 1;
         while (number / divisor >= 10) {
@@ -226,7 +226,7 @@ public final class EntryWriter {
         commands[length++] = '\n';
     }
 
-    private void room(long more) {
+    private void ensureCapacity(long more) {
         long least = length + more;
         if (least > commands.length) {
             if (least > BYTES_MAX) {

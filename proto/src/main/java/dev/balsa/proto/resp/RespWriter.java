@@ -135,7 +135,7 @@ public final class RespWriter {
     }
 
     public void bulk(byte[] source, int offset, int size) {
-        if (!hasRoom((long) size + 16)) {
+        if (!hasCapacity((long) size + 16)) {
             return;
         }
         header('$', size);
@@ -150,7 +150,7 @@ public final class RespWriter {
     }
 
     public void bulk(MemorySegment source, long offset, int size) {
-        if (!hasRoom((long) size + 16)) {
+        if (!hasCapacity((long) size + 16)) {
             return;
         }
         header('$', size);
@@ -167,7 +167,7 @@ public final class RespWriter {
     /** An integer's decimal text as a bulk string. */
     public void bulk(long value) {
         int digits = decimalLength(value);
-        room(32);
+        ensureCapacity(32);
         header('$', digits);
         decimal(value);
         crlf();
@@ -268,7 +268,7 @@ public final class RespWriter {
      * @return the mark for {@link #arrayLength}, which has to follow once the elements are written
      */
     public int arrayLater() {
-        room(LATER_BYTES);
+        ensureCapacity(LATER_BYTES);
         int mark = length;
         length += LATER_BYTES;
         return mark;
@@ -317,7 +317,7 @@ public final class RespWriter {
 
     /** Bytes that are RESP already. */
     public void raw(byte[] source, int offset, int size) {
-        if (!hasRoom(size)) {
+        if (!hasCapacity(size)) {
             return;
         }
         System.arraycopy(source, offset, bytes, length, size);
@@ -326,14 +326,14 @@ public final class RespWriter {
 
     /** Bytes outside the heap that are RESP already, or a part of it. */
     public void raw(MemorySegment source, long offset, int size) {
-        room(size);
+        ensureCapacity(size);
         MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, length, size);
         length += size;
     }
 
     private void line(char type, String text) {
         int n = text.length();
-        room(n + 3);
+        ensureCapacity(n + 3);
         put(type);
         for (int i = 0; i < n; i++) {
             char c = text.charAt(i);
@@ -343,7 +343,7 @@ public final class RespWriter {
     }
 
     private void header(char type, long number) {
-        room(24);
+        ensureCapacity(24);
         bytes[length++] = (byte) type;
         decimal(number);
         bytes[length] = '\r';
@@ -352,7 +352,7 @@ public final class RespWriter {
     }
 
     private void constant(byte[] text) {
-        room(text.length);
+        ensureCapacity(text.length);
         System.arraycopy(text, 0, bytes, length, text.length);
         length += text.length;
     }
@@ -405,24 +405,24 @@ public final class RespWriter {
     }
 
     private void crlf() {
-        room(2);
+        ensureCapacity(2);
         bytes[length] = '\r';
         bytes[length + 1] = '\n';
         length += 2;
     }
 
     private void put(char c) {
-        room(1);
+        ensureCapacity(1);
         bytes[length++] = (byte) c;
     }
 
     /** Has room for a few bytes more. */
-    private void room(long more) {
-        var _ = hasRoom(more);
+    private void ensureCapacity(long more) {
+        var _ = hasCapacity(more);
     }
 
     /** Has room for more; false if a single text is longer than all may be. */
-    private boolean hasRoom(long more) {
+    private boolean hasCapacity(long more) {
         return bytes.length - length >= more || grow(more);
     }
 

@@ -130,13 +130,13 @@ final class EntryTest {
         for (long[] one : numbers) {
             writer.append(Args.of("INCR", "k"), 0);
             if (one[0] != 0) {
-                writer.numbered(one[0], one[1]);
+                writer.sequence(one[0], one[1]);
             }
         }
         reader.wrap(writer.finish(1, 2));
         for (long[] one : numbers) {
             assertThat(reader.next(args)).isTrue();
-            assertThat(reader.sender()).isEqualTo(one[0]);
+            assertThat(reader.sessionId()).isEqualTo(one[0]);
             assertThat(one[0] == 0 ? 0 : reader.number()).isEqualTo(one[1]);
         }
         assertThat(reader.next(args)).isFalse();
@@ -148,12 +148,12 @@ final class EntryTest {
         for (int i = 0; i < 140_000; i++) {
             writer.append(Args.of("PING"), 0);
             if (i >= 70_000) {
-                writer.numbered(7, i);
+                writer.sequence(7, i);
             }
         }
         reader.wrap(writer.finish(1, 2));
         for (int i = 0; reader.next(args); i++) {
-            assertThat(reader.sender()).isEqualTo(i < 70_000 ? 0 : 7);
+            assertThat(reader.sessionId()).isEqualTo(i < 70_000 ? 0 : 7);
             assertThat(i < 70_000 ? i : reader.number()).isEqualTo(i);
         }
     }
@@ -179,7 +179,7 @@ final class EntryTest {
         writer.reset();
         writer.append(Args.of("SET", "key", "value"), 0);
         writer.append(Args.of("INCR", "n"), 1);
-        writer.numbered(7, 8);
+        writer.sequence(7, 8);
         return writer.finish(1, 2).array();
     }
 

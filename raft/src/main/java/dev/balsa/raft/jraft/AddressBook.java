@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
-import dev.balsa.raft.jraft.rpc.Whereabouts;
+import dev.balsa.raft.jraft.rpc.MemberLocator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * when it became one. It is in logs, votes and snapshots, while the member may move to another address. Connections
  * look names up here. A name that is not in the book is its own address, as with all members that never moved.
  *
- * <p>{@link Introductions} fills it. Thread-safe.
+ * <p>{@link AddressExchange} fills it. Thread-safe.
  */
-final class AddressBook implements Whereabouts {
+final class AddressBook implements MemberLocator {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
     private static final String FILE_NAME = "addresses";
     private static final int MAGIC = 0x42414431; // BAD1
@@ -58,7 +58,7 @@ final class AddressBook implements Whereabouts {
     }
 
     /** The member itself says where it is. Returns whether that is another place than before. */
-    boolean told(String name, String address, long since, String id) {
+    boolean announced(String name, String address, long since, String id) {
         if (!ADDRESS.matcher(name).matches() || !ADDRESS.matcher(address).matches()
                 || places.size() >= PLACES_MAX && !places.containsKey(name)) {
             return false;
@@ -72,9 +72,9 @@ final class AddressBook implements Whereabouts {
      * Another one says where it is: that counts if it heard it later. Returns whether that is another place than
      * before.
      */
-    boolean heard(String name, String address, long since, String id) {
+    boolean learn(String name, String address, long since, String id) {
         Place before = places.get(name);
-        return (before == null || before.since < since) && told(name, address, since, id);
+        return (before == null || before.since < since) && announced(name, address, since, id);
     }
 
     /** For other processes: name, address, when that began and id, a line for each member. */
@@ -88,12 +88,12 @@ final class AddressBook implements Whereabouts {
      * Takes the lines of another process, but for the names of this one. Returns the names of those who are elsewhere
      * than before.
      */
-    List<String> heard(Collection<String> lines, Collection<String> own) {
+    List<String> learn(Collection<String> lines, Collection<String> own) {
         List<String> news = new ArrayList<>();
         for (String line : lines) {
             String[] parts = line.split("/", -1);
             if (parts.length == 4 && NUMBER.matcher(parts[2]).matches() && !own.contains(parts[0])
-                    && heard(parts[0], parts[1], Long.parseLong(parts[2]), parts[3])) {
+                    && learn(parts[0], parts[1], Long.parseLong(parts[2]), parts[3])) {
                 news.add(parts[0]);
             }
         }
@@ -121,7 +121,7 @@ final class AddressBook implements Whereabouts {
         try {
             if (Files.exists(file)) {
                 String text = new String(SafeFile.read(file, MAGIC), StandardCharsets.UTF_8);
-                var _ = heard(text.lines().toList(), List.of(self));
+                var _ = learn(text.lines().toList(), List.of(self));
             }
         } catch (IOException e) {
             LOG.warn("where members were is not known any more: {}", e.toString());

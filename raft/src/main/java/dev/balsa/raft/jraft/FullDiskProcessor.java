@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 
-/** Hears of members that have no room on their disks, see {@link DiskRoom}. Thread-safe. */
+/** Hears of members that have no room on their disks, see {@link DiskSpaceMonitor}. Thread-safe. */
 final class FullDiskProcessor extends RpcRequestProcessor<TransferLeaderRequest> {
     private final JRaftHost host;
 
@@ -22,7 +22,7 @@ final class FullDiskProcessor extends RpcRequestProcessor<TransferLeaderRequest>
     public Message processRequest(TransferLeaderRequest message, RpcRequestClosure done) {
         JRaftGroup group = host.group(message.getGroupId());
         if (group != null) {
-            group.peerIsFull(message.getLeaderId(), !message.getPeerId().equals(DiskRoom.HAS_ROOM));
+            group.peerIsFull(message.getLeaderId(), !message.getPeerId().equals(DiskSpaceMonitor.HAS_ROOM));
         }
         return RpcFactoryHelper.responseFactory().newResponse(defaultResp(), RaftError.SUCCESS, "heard");
     }

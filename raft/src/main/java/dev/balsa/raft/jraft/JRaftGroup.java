@@ -47,15 +47,15 @@ final class JRaftGroup implements RaftGroup {
     private final JRaftStateMachine adapter;
     private final Replica replica;
     private final Membership membership;
-    private final WishedMembers wishes;
-    private final DiskRoom room;
-    private final Confirmations confirmations;
+    private final DesiredMembers desiredMembers;
+    private final DiskSpaceMonitor room;
+    private final ReadIndexRounds readIndexRounds;
     private final PeerId self;
     private final MemberNames names;
     private final AtomicInteger proposalsInFlight = new AtomicInteger();
     private final AtomicInteger readsInFlight = new AtomicInteger();
-    private final Set<InFlight> proposals = ConcurrentHashMap.newKeySet();
-    private final Set<ReadInFlight> reads = ConcurrentHashMap.newKeySet();
+    private final Set<InFlightProposal> proposals = ConcurrentHashMap.newKeySet();
+    private final Set<InFlightRead> reads = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean failed = new AtomicBoolean();
     private final ApplyWatchdog watchdog;
     private final long stallTicks;
@@ -83,10 +83,10 @@ final class JRaftGroup implements RaftGroup {
         this.self = new PeerId(JRaftHost.endpoint(config.self()), 0);
         this.adapter = new JRaftStateMachine(this, machine);
         this.replica = new Replica(host, this, config, adapter);
-        this.wishes = new WishedMembers(this, names, host.book());
-        this.membership = new Membership(host, this, config, wishes);
-        this.room = new DiskRoom(host, this, config);
-        this.confirmations = new Confirmations(this, config, host.port().readRpc());
+        this.desiredMembers = new DesiredMembers(this, names, host.book());
+        this.membership = new Membership(host, this, config, desiredMembers);
+        this.room = new DiskSpaceMonitor(host, this, config);
+        this.readIndexRounds = new ReadIndexRounds(this, config, host.port().readRpc());
         this.stallTicks = Math.max(1, config.limits().applyStallMaxMillis() / JRaftHost.TICK_MILLIS);
         this.watchdog = new ApplyWatchdog(stallTicks);
     }
@@ -124,12 +124,12 @@ final class JRaftGroup implements RaftGroup {
      */
     Message answerNew(String address, String id) {
         ReplicaIdentity identity = replica.identity();
-        boolean missed = id.endsWith(Founding.OUTSIDE) ? !members().contains(address)
-                : identity != null && !identity.isFounder(address, id);
+        boolean missed = id.endsWith(GroupBootstrap.OUTSIDE) ? !members().contains(address)
+                : identity != null && !identity.isInitialMember(address, id);
         if (identity != null && identity.member() && missed && leadership.isLeader()) {
             membership.rejoin(address);
         }
-        return Founding.answer(identity, config.initialPeers(), address, id);
+        return GroupBootstrap.answer(identity, config.initialPeers(), address, id);
     }
 
     /** A leader is about to add this replica. Returns why not, null = welcome. */
@@ -154,12 +154,13 @@ final class JRaftGroup implements RaftGroup {
                     ? new RaftFailure.Closed(reason)
                     : new RaftFailure.NotLeader(seen.leader()));
         } else if (noRoom != null) {
-            proposal.failed(room.isHandingOver() ? new RaftFailure.NotLeader(null) : new RaftFailure.Closed(noRoom));
+            proposal.failed(room.isTransferringLeadership() ? new RaftFailure.NotLeader(null)
+                    : new RaftFailure.Closed(noRoom));
         } else if (proposalsInFlight.incrementAndGet() > config.limits().entriesInFlightMax()) {
             proposalsInFlight.decrementAndGet();
             proposal.failed(new RaftFailure.Busy(config.limits().entriesInFlightMax() + " entries are in flight"));
         } else {
-            var inFlight = new InFlight(this, proposal, tick, config.times());
+            var inFlight = new InFlightProposal(this, proposal, tick, config.times());
             proposals.add(inFlight);
             append(node, entry, inFlight, seen.term());
         }
@@ -177,7 +178,7 @@ final class JRaftGroup implements RaftGroup {
         return reason == null ? room.refusal() : reason;
     }
 
-    private void append(Node node, ByteBuffer entry, InFlight inFlight, long term) {
+    private void append(Node node, ByteBuffer entry, InFlightProposal inFlight, long term) {
         try {
             Runnable append = () -> DirectAppend.append((NodeImpl) node, entry, inFlight, term);
             if (alone) {
@@ -195,7 +196,7 @@ final class JRaftGroup implements RaftGroup {
         }
     }
 
-    void ended(InFlight inFlight) {
+    void ended(InFlightProposal inFlight) {
         proposals.remove(inFlight);
         proposalsInFlight.decrementAndGet();
     }
@@ -219,9 +220,9 @@ final class JRaftGroup implements RaftGroup {
             readsInFlight.decrementAndGet();
             done.failed(new RaftFailure.Busy(config.limits().readsInFlightMax() + " read barriers are in flight"));
         } else {
-            var inFlight = new ReadInFlight(this, done, tick, config.times());
+            var inFlight = new InFlightRead(this, done, tick, config.times());
             reads.add(inFlight);
-            if (!seen.isLeader() || !confirmations.start(node, seen.term(), inFlight)) {
+            if (!seen.isLeader() || !readIndexRounds.start(node, seen.term(), inFlight)) {
                 readByJRaft(node, inFlight);
             }
             if (closed != null) {
@@ -231,7 +232,7 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** A round of our own could not decide. */
-    void readByJRaft(ReadInFlight inFlight) {
+    void readByJRaft(InFlightRead inFlight) {
         Node node = replica.node();
         if (node == null) {
             inFlight.fail(new RaftFailure.NotLeader(leadership.leader()));
@@ -240,7 +241,7 @@ final class JRaftGroup implements RaftGroup {
         }
     }
 
-    private static void readByJRaft(Node node, ReadInFlight inFlight) {
+    private static void readByJRaft(Node node, InFlightRead inFlight) {
         try {
             node.readIndex(NO_CONTEXT, inFlight);
         } catch (RuntimeException e) {
@@ -266,10 +267,10 @@ final class JRaftGroup implements RaftGroup {
 
     /** JRaft's apply thread: the state machine has got more entries. */
     void handed() {
-        confirmations.handed();
+        readIndexRounds.handed();
     }
 
-    void ended(ReadInFlight inFlight) {
+    void ended(InFlightRead inFlight) {
         reads.remove(inFlight);
         readsInFlight.decrementAndGet();
     }
@@ -284,15 +285,15 @@ final class JRaftGroup implements RaftGroup {
     void leads(long term) {
         believe(new Leadership(term, names.self(), true), config.self());
         alone = isAlone(configuration());
-        confirmations.leads(term, replica.steadyMembers());
+        readIndexRounds.leads(term, replica.steadyMembers());
         membership.leaderIs(config.self(), term);
     }
 
     void leadsNoLonger() {
-        confirmations.stop();
+        readIndexRounds.stop();
         Leadership before = leadership;
         if (before.isLeader()) {
-            followsNobody(before.term());
+            onLeaderLost(before.term());
         }
     }
 
@@ -321,7 +322,7 @@ final class JRaftGroup implements RaftGroup {
         machine.following(moved, term);
     }
 
-    void followsNobody(long term) {
+    void onLeaderLost(long term) {
         believe(new Leadership(term, null, false), "");
     }
 
@@ -339,16 +340,16 @@ final class JRaftGroup implements RaftGroup {
         alone = false;
     }
 
-    /** Before members are changed: what a majority is, is JRaft's to say until {@link #membersSettled}. */
+    /** Before members are changed: what a majority is, is JRaft's to say until {@link #onMembershipChangeEnded}. */
     void membersUnsettled() {
-        confirmations.stop();
+        readIndexRounds.stop();
     }
 
     /** A change of members has ended, or failed. */
-    void membersSettled() {
+    void onMembershipChangeEnded() {
         Leadership seen = leadership;
         if (seen.isLeader()) {
-            confirmations.leads(seen.term(), replica.steadyMembers());
+            readIndexRounds.leads(seen.term(), replica.steadyMembers());
         }
     }
 
@@ -377,12 +378,12 @@ final class JRaftGroup implements RaftGroup {
 
     // On the host's watch: nothing here takes a lock of JRaft. A replica that is alone waits for its disk
 
-    int stallLooksMax() {
+    int stallTicksMax() {
         return Math.max(1, config.limits().applyStallMaxMillis() / StallWatch.LOOK_MILLIS);
     }
 
-    void look() {
-        String stuck = closed == null && !alone ? replica.stuck(stallLooksMax()) : null;
+    void checkForStall() {
+        String stuck = closed == null && !alone ? replica.stuck(stallTicksMax()) : null;
         if (stuck != null) {
             stalled(stuck);
         }
@@ -398,14 +399,14 @@ final class JRaftGroup implements RaftGroup {
         long now = tick + 1;
         tick = now;
         long readTicks = Math.max(1, config.limits().readTimeoutMillis() / JRaftHost.TICK_MILLIS);
-        for (ReadInFlight read : reads) {
+        for (InFlightRead read : reads) {
             if (now - read.sinceTick > readTicks) {
                 read.fail(new RaftFailure.Busy(
                         "the read barrier was not passed in " + config.limits().readTimeoutMillis() + " ms"));
             }
         }
         room.tick(now);
-        confirmations.handed();
+        readIndexRounds.handed();
         Node node = replica.node();
         if (node != null && closed == null) {
             mistakable = !names.self().equals(config.self()) && members().contains(names.self());
@@ -417,7 +418,7 @@ final class JRaftGroup implements RaftGroup {
     private void watch(Node node, long now) {
         long applied = NodeIndexes.applied(node);
         boolean waiting = false;
-        for (InFlight proposal : proposals) {
+        for (InFlightProposal proposal : proposals) {
             waiting |= proposal.sinceTick < now;
             if (now - proposal.sinceTick > stallTicks) {
                 // In the log, but no majority has written it: disks of others hang. Nobody can say what becomes of it.
@@ -438,7 +439,7 @@ final class JRaftGroup implements RaftGroup {
     }
 
     void peerIsFull(String peer, boolean full) {
-        room.heard(peer, full);
+        room.onPeerStatus(peer, full);
     }
 
     boolean isClosed() {
@@ -456,10 +457,10 @@ final class JRaftGroup implements RaftGroup {
 
     /** Fails everything that waits. What was proposed may be in the log. */
     void sweep() {
-        for (InFlight proposal : proposals) {
+        for (InFlightProposal proposal : proposals) {
             proposal.fail(new RaftFailure.OutcomeUnknown("the replica has closed"));
         }
-        for (ReadInFlight read : reads) {
+        for (InFlightRead read : reads) {
             read.fail(new RaftFailure.Closed("the replica has closed"));
         }
     }
@@ -486,7 +487,7 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** Where members are, were or are going to be. */
-    List<String> whereabouts() {
+    List<String> knownAddresses() {
         return Stream.concat(config.initialPeers().stream(), members().stream().map(names::placeOf)).toList();
     }
 
@@ -530,7 +531,7 @@ final class JRaftGroup implements RaftGroup {
                 Math.max(adapter.appliedIndex(), node == null ? 0 : NodeIndexes.applied(node)),
                 adapter.snapshotIndex(),
                 replica.logBytes(),
-                node != null && seen.isLeader() ? FollowerFigures.of(node, last, names::addressOf) : List.of(),
+                node != null && seen.isLeader() ? FollowerProgress.of(node, last, names::addressOf) : List.of(),
                 problem());
     }
 
@@ -551,7 +552,7 @@ final class JRaftGroup implements RaftGroup {
 
     @Override
     public CompletableFuture<Void> snapshot() {
-        return new WantedSnapshot(replica, adapter, host::work).save();
+        return new SnapshotRequest(replica, adapter, host::work).save();
     }
 
     @Override
@@ -570,18 +571,18 @@ final class JRaftGroup implements RaftGroup {
     }
 
     @Override
-    public void wish(Map<String, String> idsByAddress) {
-        wishes.wish(idsByAddress);
+    public void setDesiredMembers(Map<String, String> idsByAddress) {
+        desiredMembers.setDesiredMembers(idsByAddress);
     }
 
     @Override
-    public boolean hasWishedMembers() {
-        return wishes.areThere();
+    public boolean hasDesiredMembers() {
+        return desiredMembers.areThere();
     }
 
     @Override
     public CompletableFuture<Void> changeMembers() {
-        return wishes.step(membership);
+        return desiredMembers.step(membership);
     }
 
     @Override
@@ -591,6 +592,6 @@ final class JRaftGroup implements RaftGroup {
         }
         replica.close();
         sweep();
-        followsNobody(leadership.term());
+        onLeaderLost(leadership.term());
     }
 }

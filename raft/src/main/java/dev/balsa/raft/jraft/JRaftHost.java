@@ -63,7 +63,7 @@ public final class JRaftHost implements RaftHost {
 
     private final StallWatch watch;
     private final AddressBook book = new AddressBook();
-    private final Introductions introductions;
+    private final AddressExchange addressExchange;
     private final String name;
     private long ticks;
     private volatile Map<String, String> ids = Map.of();
@@ -98,11 +98,11 @@ public final class JRaftHost implements RaftHost {
                 SENDER_THREADS, name + "-send", SENDER_TASKS_MAX, true);
         clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name + "-clock-", true));
         clock.setRemoveOnCancelPolicy(true);
-        introductions = new Introductions(this, book, this::heard);
-        port = RpcPort.open(listen, config, readLoops, new FoundingProcessor(this), new AdmissionProcessor(this),
-                new FullDiskProcessor(this), new AppliedProcessor(this), new FormatProcessor(this), introductions);
+        addressExchange = new AddressExchange(this, book, this::onMembersMoved);
+        port = RpcPort.open(listen, config, readLoops, new BootstrapProcessor(this), new AdmissionProcessor(this),
+                new FullDiskProcessor(this), new AppliedProcessor(this), new FormatProcessor(this), addressExchange);
         port.addresses(book);
-        port.witness(this::isTerm);
+        port.termSource(this::isTerm);
         watch = new StallWatch(name + "-watch", groups);
         var _ = clock.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -160,7 +160,7 @@ public final class JRaftHost implements RaftHost {
      * @throws RaftStartException if another process answers there, which is known by the same name
      */
     public void requireOwnName(String name) {
-        boolean answered = introductions.ask(name);
+        boolean answered = addressExchange.ask(name);
         port.leave(endpoint(name));
         if (answered && !port.hasMetItself()) {
             throw new RaftStartException("another node that runs is called " + name + " too: give one of the two"
@@ -176,7 +176,7 @@ public final class JRaftHost implements RaftHost {
         String name = ReplicaIdentity.nameOf(config);
         book.recall(config.directory(), name);
         directories.add(config.directory());
-        introductions.joins(name, config.self(), ids.getOrDefault(config.self(), ""));
+        addressExchange.joins(name, config.self(), ids.getOrDefault(config.self(), ""));
         NodeManager.getInstance().addAddress(endpoint(name));
         var group = new JRaftGroup(this, config.withSelf(name), new MemberNames(book, config, ids), machine);
         group.start();
@@ -205,7 +205,7 @@ public final class JRaftHost implements RaftHost {
         return book;
     }
 
-    private void heard(List<String> moved) {
+    private void onMembersMoved(List<String> moved) {
         moved.forEach(name -> port.found(endpoint(name)));
         groups.forEach(JRaftGroup::membersMoved);
         if (!moved.isEmpty()) {
@@ -239,8 +239,9 @@ public final class JRaftHost implements RaftHost {
     private void tick() {
         ticks++;
         try {
-            introductions.tick(ticks,
-                    () -> groups.stream().flatMap(group -> group.whereabouts().stream()).collect(Collectors.toSet()));
+            addressExchange.tick(ticks,
+                    () -> groups.stream().flatMap(group -> group.knownAddresses().stream())
+                            .collect(Collectors.toSet()));
         } catch (Throwable t) {
             report(t);
         }

@@ -78,7 +78,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             while (entries.hasNext()) {
                 long index = entries.getIndex();
                 if (index > appliedIndex) {
-                    Proposal proposal = entries.done() instanceof InFlight inFlight ? inFlight.take() : null;
+                    Proposal proposal = entries.done() instanceof InFlightProposal inFlight ? inFlight.take() : null;
                     // The log keeps reading the same bytes for slow followers: they get a position of their own.
                     ByteBuffer data = entries.getData().duplicate();
                     // Before it is handed over: who learns of the entry from the state machine must not read an older index.
@@ -206,10 +206,10 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
     @Override
     public void onLeaderStop(Status status) {
-        stopLeading();
+        onStepDown();
     }
 
-    private void stopLeading() {
+    private void onStepDown() {
         group.leadsNoLonger();
         if (leadingTerm != NO_TERM) {
             leadingTerm = NO_TERM;
@@ -226,7 +226,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
-        group.followsNobody(context.getTerm());
+        group.onLeaderLost(context.getTerm());
     }
 
     @Override
@@ -241,7 +241,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
     @Override
     public void onShutdown() {
-        stopLeading();
+        onStepDown();
     }
 
     private void guarded(Runnable call) {

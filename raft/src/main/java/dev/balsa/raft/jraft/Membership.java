@@ -43,18 +43,18 @@ final class Membership {
     private final JRaftHost host;
     private final JRaftGroup group;
     private final RaftConfig config;
-    private final WishedMembers wishes;
+    private final DesiredMembers policy;
     /** Transfers that wait for the next leader. */
     private final Queue<CompletableFuture<Boolean>> transfers = new ConcurrentLinkedQueue<>();
 
     private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean rejoining = new AtomicBoolean();
 
-    Membership(JRaftHost host, JRaftGroup group, RaftConfig config, WishedMembers wishes) {
+    Membership(JRaftHost host, JRaftGroup group, RaftConfig config, DesiredMembers policy) {
         this.host = host;
         this.group = group;
         this.config = config;
-        this.wishes = wishes;
+        this.policy = policy;
     }
 
     /**
@@ -207,8 +207,8 @@ final class Membership {
                 lost.add(peer);
                 removed = remove(before);
             }
-            Boolean wished = wishes.isWished(peer);
-            boolean wanted = wished != null ? wished : lost.contains(peer) || config.initialPeers().contains(peer);
+            Boolean desired = policy.isDesired(peer);
+            boolean wanted = desired != null ? desired : lost.contains(peer) || config.initialPeers().contains(peer);
             var _ = removed.thenCompose(done -> wanted ? add(peer) : removedByHand())
                     .thenRun(() -> lost.remove(peer))
                     .whenComplete((done, failure) -> {
@@ -245,7 +245,7 @@ final class Membership {
                 prepare.accept(node);
                 group.membersUnsettled();
                 change.begin(node, member, status -> {
-                    group.membersSettled();
+                    group.onMembershipChangeEnded();
                     Failures.complete(result, status);
                 });
             } catch (RuntimeException e) {

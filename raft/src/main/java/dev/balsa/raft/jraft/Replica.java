@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Replica {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-    private static final int FOUNDING_TICKS = 3;
+    private static final int BOOTSTRAP_TICKS = 3;
     private static final int REOPEN_TICKS_MIN = 5;
     private static final int REOPEN_TICKS_MAX = 300;
     private static final int REOPENS_MAX = 3;
@@ -59,7 +59,7 @@ final class Replica {
     private volatile @Nullable NodeRings rings;
     private volatile @Nullable Storages storages;
     private volatile @Nullable ReplicaIdentity identity;
-    private volatile @Nullable Founding founding;
+    private volatile @Nullable GroupBootstrap founding;
     private volatile @Nullable Node brokenNode;
     private volatile boolean opening;
     private boolean threads;
@@ -89,7 +89,7 @@ final class Replica {
 
     /** Why the replica cannot serve yet: a conflict during bootstrap, or a snapshot transfer. Null if neither. */
     @Nullable String obstacle() {
-        Founding asking = founding;
+        GroupBootstrap asking = founding;
         Storages open = storages;
         return asking != null ? asking.disagreement() : open == null ? null : open.transfer();
     }
@@ -126,7 +126,7 @@ final class Replica {
             if (known.member()) {
                 open(known);
             } else if (config.initialPeers().size() == 1 && config.initialPeers().contains(config.self())) {
-                become(known.founded(Map.of(config.self(), known.id())));
+                become(known.bootstrapped(Map.of(config.self(), known.id())));
             } else {
                 if (!config.initialPeers().contains(config.self())) {
                     LOG.warn(
@@ -135,7 +135,7 @@ final class Replica {
                             config.self(),
                             config.initialPeers());
                 }
-                founding = new Founding(host.port(), host.book(), config, known);
+                founding = new GroupBootstrap(host.port(), host.book(), config, known);
             }
         } catch (IOException e) {
             releaseThreads();
@@ -157,7 +157,7 @@ final class Replica {
 
     private void open(ReplicaIdentity member) {
         var initial = new Configuration();
-        member.founders().keySet().forEach(peer -> initial.addPeer(new PeerId(JRaftHost.endpoint(peer), 0)));
+        member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(JRaftHost.endpoint(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(host.port().nodeOptions(adapter::appliedIndex,
                 group.machine()::isBehind), config, initial, adapter, files);
@@ -315,20 +315,20 @@ final class Replica {
     }
 
     private void found() {
-        Founding asking = founding;
-        Map<String, String> founders = asking == null ? null : asking.round();
-        if (asking != null && founders == null && asking.isAlmostDone()) {
-            founders = asking.round();
+        GroupBootstrap asking = founding;
+        Map<String, String> initialMembers = asking == null ? null : asking.round();
+        if (asking != null && initialMembers == null && asking.isAlmostDone()) {
+            initialMembers = asking.round();
         }
         synchronized (this) {
-            nextTicks = ticks + FOUNDING_TICKS;
+            nextTicks = ticks + BOOTSTRAP_TICKS;
             ReplicaIdentity known = identity;
-            if (founders == null || closed || known == null || known.member()) {
+            if (initialMembers == null || closed || known == null || known.member()) {
                 return;
             }
             try {
-                become(known.founded(founders));
-                LOG.info("group {} is founded by {}", config.group(), founders.keySet());
+                become(known.bootstrapped(initialMembers));
+                LOG.info("group {} is founded by {}", config.group(), initialMembers.keySet());
             } catch (IOException | RaftStartException e) {
                 group.fail(e);
             }
@@ -342,7 +342,7 @@ final class Replica {
      */
     private boolean isOutside() {
         ReplicaIdentity known = identity;
-        return known != null && known.member() && known.founders().isEmpty() && ticks - ledTicks >= OUTSIDE_TICKS;
+        return known != null && known.member() && known.initialMembers().isEmpty() && ticks - ledTicks >= OUTSIDE_TICKS;
     }
 
     /** Asks whoever leads to be added if it is no member. */
@@ -355,7 +355,7 @@ final class Replica {
                 LOG.warn("group {}: {} hears of no leader; if it is no member any more, it asks to be added", config.group(),
                         config.self());
             }
-            new Founding(host.port(), host.book(), config, known).waitsOutside();
+            new GroupBootstrap(host.port(), host.book(), config, known).waitsOutside();
         }
     }
 

@@ -35,21 +35,21 @@ import java.util.UUID;
  *
  * <p>A group of one founds itself. Immutable.
  *
- * @param founders address to id; empty = new, or admitted
+ * @param initialMembers address to id; empty = new, or admitted
  */
-record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> founders) {
+record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> initialMembers) {
     private static final String FILE_NAME = "identity";
     private static final int MAGIC = 0x42494431; // BID1
 
     ReplicaIdentity {
-        founders = Map.copyOf(founders);
+        initialMembers = Map.copyOf(initialMembers);
     }
 
-    boolean isFounder(String address, String otherId) {
-        return otherId.equals(founders.get(address));
+    boolean isInitialMember(String address, String otherId) {
+        return otherId.equals(initialMembers.get(address));
     }
 
-    ReplicaIdentity founded(Map<String, String> by) {
+    ReplicaIdentity bootstrapped(Map<String, String> by) {
         return new ReplicaIdentity(id, group, self, true, by);
     }
 
@@ -137,8 +137,8 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             out.writeUTF(group);
             out.writeUTF(self);
             out.writeBoolean(member);
-            out.writeInt(founders.size());
-            for (var founder : new TreeMap<>(founders).entrySet()) {
+            out.writeInt(initialMembers.size());
+            for (var founder : new TreeMap<>(initialMembers).entrySet()) {
                 out.writeUTF(founder.getKey());
                 out.writeUTF(founder.getValue());
             }
@@ -152,11 +152,11 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             String group = in.readUTF();
             String self = in.readUTF();
             boolean member = in.readBoolean();
-            var founders = new TreeMap<String, String>();
+            var initialMembers = new TreeMap<String, String>();
             for (int i = in.readInt(); i > 0; i--) {
-                founders.put(in.readUTF(), in.readUTF());
+                initialMembers.put(in.readUTF(), in.readUTF());
             }
-            return new ReplicaIdentity(id, group, self, member, founders);
+            return new ReplicaIdentity(id, group, self, member, initialMembers);
         }
     }
 }

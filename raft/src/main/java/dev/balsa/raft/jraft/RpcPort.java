@@ -11,7 +11,7 @@ import com.google.protobuf.Message;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
-import dev.balsa.raft.jraft.rpc.TermWitness;
+import dev.balsa.raft.jraft.rpc.TermSource;
 import io.netty.channel.EventLoopGroup;
 import java.io.UncheckedIOException;
 import java.util.function.BooleanSupplier;
@@ -65,9 +65,9 @@ final class RpcPort implements AutoCloseable {
 
     /** Where members are, see {@link AddressBook}. */
     void addresses(AddressBook book) {
-        rpc.whereabouts(book);
+        rpc.memberLocator(book);
         if (ownReadRpc != null) {
-            ownReadRpc.whereabouts(book);
+            ownReadRpc.memberLocator(book);
         }
     }
 
@@ -87,8 +87,8 @@ final class RpcPort implements AutoCloseable {
     }
 
     /** Who answers such questions of other processes. */
-    void witness(TermWitness witness) {
-        rpc.witness(witness);
+    void termSource(TermSource recorder) {
+        rpc.termSource(recorder);
     }
 
     /** Empty options for a node that talks through this port. */

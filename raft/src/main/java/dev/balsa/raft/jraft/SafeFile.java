@@ -45,7 +45,7 @@ final class SafeFile {
     }
 
     /** Takes the block that the next {@link #write} of a short content needs, so that it works on a full disk. */
-    static void keepRoom(Path file) {
+    static void reserveSpace(Path file) {
         try (RandomAccessFile out = new RandomAccessFile(temporary(file).toFile(), "rw")) {
             out.write(0);
         } catch (IOException _) {

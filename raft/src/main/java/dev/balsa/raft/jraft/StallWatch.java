@@ -27,7 +27,7 @@ final class StallWatch implements AutoCloseable {
     StallWatch(String name, List<JRaftGroup> groups) {
         this.groups = groups;
         thread = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name(name).factory());
-        var _ = thread.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::tick, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** The clock turns to a group. */
@@ -40,17 +40,17 @@ final class StallWatch implements AutoCloseable {
         ticking = null;
     }
 
-    private void look() {
+    private void tick() {
         JRaftGroup held = ticking;
         long now = ticks;
         looks = held != null && held == tickingBefore && now == ticksBefore ? looks + 1 : 0;
         tickingBefore = held;
         ticksBefore = now;
-        if (held != null && looks > held.stallLooksMax()) {
+        if (held != null && looks > held.stallTicksMax()) {
             held.stalled("a lock of JRaft is held");
         }
         for (JRaftGroup group : groups) {
-            group.look();
+            group.checkForStall();
         }
     }
 

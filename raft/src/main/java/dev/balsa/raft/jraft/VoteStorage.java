@@ -35,7 +35,7 @@ final class VoteStorage implements RaftMetaStorage {
 
     private final Path file;
     private @Nullable NodeImpl node;
-    /** Written before any vote in it is given, so others may ask for it at any time: see TermWitness. */
+    /** Written before any vote in it is given, so others may ask for it at any time: see TermSource. */
     private volatile long term;
     /**
      * A write failed: JRaft goes on in the new term for a moment, and a later vote must not be written under the old
@@ -77,7 +77,7 @@ final class VoteStorage implements RaftMetaStorage {
             byte[] content = SafeFile.readToKeep(file, MAGIC);
             vote = decodeVote(file, content);
             term = ByteBuffer.wrap(content).getLong();
-            SafeFile.keepRoom(file);
+            SafeFile.reserveSpace(file);
             return true;
         } catch (IOException e) {
             LOG.error("cannot read term and vote: {}", e.getMessage(), e);
@@ -106,7 +106,7 @@ final class VoteStorage implements RaftMetaStorage {
         byte[] content = ByteBuffer.allocate(Long.BYTES + text.length).putLong(newTerm).put(text).array();
         try {
             SafeFile.write(file, MAGIC, content);
-            SafeFile.keepRoom(file);
+            SafeFile.reserveSpace(file);
             term = newTerm;
             vote = newVote.copy();
             return true;

@@ -4,7 +4,7 @@
  * <table>
  *   <caption>Hazard and guard</caption>
  *   <tr><td>one status for "not appended" and "outcome unknown"</td><td>{@code Failures}</td></tr>
- *   <tr><td>a closure that runs although the call threw</td><td>{@code InFlight}, {@code ReadInFlight}</td></tr>
+ *   <tr><td>a closure that runs although the call threw</td><td>{@code InFlight}, {@code InFlightRead}</td></tr>
  *   <tr><td>a shared pool that rejects in the middle of an append</td><td>{@code GroupThreads}</td></tr>
  *   <tr><td>exceptions in queues that are only logged</td><td>{@code RingGuard}, {@code ApplyWatchdog}</td></tr>
  *   <tr><td>a thread to wake at each step of an entry</td><td>{@code DirectAppend}, {@code CommittedHere},

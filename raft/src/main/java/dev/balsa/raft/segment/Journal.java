@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each batch is written to its own log as well, but not synced there. So the journal is read only when a log is
  * opened: what a power failure has taken from the log's end is appended to it again. When the journal has become long,
- * the logs are synced, and it begins anew ({@link #settle}).
+ * the logs are synced, and it begins anew ({@link #checkpoint}).
  *
  * <p>It is a {@link SegmentLog} itself, with one record for each write ({@link JournalRound}), and made when it is
  * first needed. An entry in it belongs to the log with that id and epoch: what was cut off since had been synced
@@ -226,7 +226,7 @@ public final class Journal implements Closeable {
     }
 
     /**
-     * Whether it is time to {@link #settle}. Asked by the thread that writes, when all that it has written here has
+     * Whether it is time to {@link #checkpoint}. Asked by the thread that writes, when all that it has written here has
      * been appended to the logs.
      *
      * @return how far the journal can be dropped once the logs are synced, 0 = it is not time
@@ -248,7 +248,7 @@ public final class Journal implements Closeable {
      *
      * @throws IOException if a log cannot be synced; the journal keeps what it has
      */
-    public synchronized void settle(long index) throws IOException {
+    public synchronized void checkpoint(long index) throws IOException {
         failedNanos = System.nanoTime();
         try {
             SegmentLog journal = rounds;
@@ -279,7 +279,7 @@ public final class Journal implements Closeable {
     public synchronized void close() throws IOException {
         try (SegmentLog journal = rounds) {
             if (journal != null && journal.broken() == null) {
-                settle(journal.nextIndex());
+                checkpoint(journal.nextIndex());
             }
         }
     }

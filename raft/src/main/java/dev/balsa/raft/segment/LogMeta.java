@@ -43,7 +43,7 @@ record LogMeta(
         ALL
     }
 
-    static LogMeta founded(long logId) {
+    static LogMeta bootstrapped(long logId) {
         return new LogMeta(logId, 0, 1, Pending.NONE, 0, 0, false);
     }
 

@@ -36,7 +36,7 @@ final class LogRecovery {
         LogDirectory directory = LogDirectory.read(files);
         @Nullable LogMeta found = directory.meta();
         if (found == null) {
-            found = LogMeta.founded(salts.getAsLong());
+            found = LogMeta.bootstrapped(salts.getAsLong());
             found.write(files);
         }
         try {
@@ -108,7 +108,7 @@ final class LogRecovery {
         if (!segments.isEmpty()) {
             Segment last = segments.getLast();
             lastIndex = last.lastIndex();
-            settleEnd(last, meta, tornEnd, writer);
+            recoverTail(last, meta, tornEnd, writer);
             rewrite(last, directory.syncedIndex() + 1, writer.scratch());
             last.file().force();
         }
@@ -122,7 +122,7 @@ final class LogRecovery {
         return new Opened(settled, segments, shelf, watermark, writer);
     }
 
-    private void settleEnd(Segment last, LogMeta meta, long tornEnd, BatchWriter writer) throws IOException {
+    private void recoverTail(Segment last, LogMeta meta, long tornEnd, BatchWriter writer) throws IOException {
         if (tornEnd > last.end()) {
             last.zero(last.end(), tornEnd, writer.zeros());
             if (meta.pending() == LogMeta.Pending.NONE) {

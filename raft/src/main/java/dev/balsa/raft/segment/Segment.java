@@ -61,7 +61,7 @@ final class Segment implements Closeable {
         return header.firstIndex() + count - 1;
     }
 
-    boolean hasRoomFor(long bytes) {
+    boolean hasCapacityFor(long bytes) {
         return end + bytes <= sizeBytes;
     }
 

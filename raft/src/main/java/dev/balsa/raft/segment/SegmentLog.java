@@ -223,7 +223,7 @@ public final class SegmentLog implements Closeable {
     private Segment segmentFor(long bytes) throws IOException {
         Segment[] current = segments;
         @Nullable Segment active = current.length == 0 ? null : current[current.length - 1];
-        if (active != null && active.hasRoomFor(bytes)) {
+        if (active != null && active.hasCapacityFor(bytes)) {
             return active;
         }
         if (active != null) {

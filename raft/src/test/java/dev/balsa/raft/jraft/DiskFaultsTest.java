@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,10 +65,10 @@ final class DiskFaultsTest {
             cluster.write(2);
             waitFor(appending);
             Thread vote = Thread.ofPlatform().daemon().name("vote").start(() -> ask(broken, leader));
-            await().atMost(PATIENCE).until(() -> Arrays.stream(vote.getStackTrace())
+            await().atMost(TIMEOUT).until(() -> Arrays.stream(vote.getStackTrace())
                     .anyMatch(frame -> frame.getMethodName().equals("getLastLogId")));
             fail.countDown();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(vote.isAlive()).isFalse());
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(vote.isAlive()).isFalse());
             // With it one of the others is a majority.
             cluster.hasty();
             leader.close();
@@ -114,13 +114,13 @@ final class DiskFaultsTest {
             }
             String file = damage(leader.directory.resolve("log"), MARK + 10);
             behind.restart();
-            await().atMost(PATIENCE).until(() -> leader.machine.failure.get() != null);
+            await().atMost(TIMEOUT).until(() -> leader.machine.failure.get() != null);
             assertThat(leader.machine.failure.get()).hasMessageContaining(file).hasMessageContaining("at offset");
             // As its process does.
             cluster.hasty();
             leader.close();
             cluster.write(2);
-            await().atMost(PATIENCE).until(() -> behind.machine.values().contains(MARK + 10));
+            await().atMost(TIMEOUT).until(() -> behind.machine.values().contains(MARK + 10));
         }
     }
 
@@ -153,7 +153,7 @@ final class DiskFaultsTest {
             Member hanging = cluster.follower();
             faults.put(hanging.address, () -> waitFor(never));
             cluster.write(1);
-            await().atMost(PATIENCE).until(() -> hanging.machine.failure.get() != null);
+            await().atMost(TIMEOUT).until(() -> hanging.machine.failure.get() != null);
             assertThat(hanging.machine.failure.get()).hasMessageContaining("does not come back from the disk");
             hanging.close();
             cluster.write(2);
@@ -172,7 +172,7 @@ final class DiskFaultsTest {
             var lock = (Lock) field.get(leader.group().node());
             lock.lock();
             try {
-                await().atMost(PATIENCE).until(() -> leader.machine.failure.get() != null);
+                await().atMost(TIMEOUT).until(() -> leader.machine.failure.get() != null);
                 assertThat(leader.machine.failure.get()).hasMessageContaining("lock of JRaft");
                 cluster.hasty();
                 leader.close();

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -81,7 +81,7 @@ final class GuardsTest {
             Member member = cluster.leader();
             cluster.write(1);
             CompletableFuture<Outcome> poisoned = TestCluster.propose(member.group(), -1);
-            await().atMost(PATIENCE).until(() -> member.machine.failure.get() != null);
+            await().atMost(TIMEOUT).until(() -> member.machine.failure.get() != null);
             assertThat(member.machine.failure.get()).hasMessageContaining("poisoned");
             assertThat(TestCluster.propose(member.group(), 2).get(30, TimeUnit.SECONDS).failure())
                     .isInstanceOf(RaftFailure.Closed.class);
@@ -103,7 +103,7 @@ final class GuardsTest {
             min.set(Long.MAX_VALUE / 2);
             member.restart();
             cluster.leader();
-            await().atMost(PATIENCE).until(() ->
+            await().atMost(TIMEOUT).until(() ->
                     TestCluster.propose(member.group(), 2).get(30,
                             TimeUnit.SECONDS).failure() instanceof RaftFailure.Closed(String why)
                             && why.contains("disk full"));
@@ -124,7 +124,7 @@ final class GuardsTest {
             Files.deleteIfExists(obstacle);
             Files.createDirectory(obstacle);
             leader.close();
-            await().atMost(PATIENCE).until(() -> broken.group().status().role().equals("error"));
+            await().atMost(TIMEOUT).until(() -> broken.group().status().role().equals("error"));
             Files.delete(obstacle);
             leader.restart();
             cluster.write(2);
@@ -148,7 +148,7 @@ final class GuardsTest {
                     outcomes.add(TestCluster.propose(group, value));
                 }
             });
-            await().atMost(PATIENCE).until(() -> leader.machine.size() > 100);
+            await().atMost(TIMEOUT).until(() -> leader.machine.size() > 100);
             leader.close();
             go.set(false);
             proposer.join();
@@ -173,7 +173,7 @@ final class GuardsTest {
                 }
                 for (Member member : cluster.members) {
                     long expected = value;
-                    await().atMost(PATIENCE).until(() -> {
+                    await().atMost(TIMEOUT).until(() -> {
                         Outcome read = TestCluster.read(member.group()).get(30, TimeUnit.SECONDS);
                         if (read.failure() != null) {
                             return false;
@@ -215,7 +215,7 @@ final class GuardsTest {
         try (var cluster = TestCluster.started(root, "threads", 3)) {
             cluster.write(1);
         }
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(threads().stream()
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(threads().stream()
                         .filter(t -> !before.contains(t))
                         .map(Thread::getName)
                         .collect(Collectors.toSet()))

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +46,7 @@ final class JRaftGroupTest {
                 cluster.members.forEach(Member::restart);
                 RaftGroup group = cluster.leader().group();
                 // Founding has put a configuration into the log, and nothing that the state machine gets.
-                await().atMost(PATIENCE).until(() -> group.status().lastIndex() > 0
+                await().atMost(TIMEOUT).until(() -> group.status().lastIndex() > 0
                         && group.status().appliedIndex() == group.status().lastIndex());
                 long before = group.status().logBytes();
                 for (int i = 0; i < 100; i++) {
@@ -73,7 +73,7 @@ final class JRaftGroupTest {
             }
             List<Long> expected = LongStream.range(0, 10_000).boxed().toList();
             for (Member member : cluster.members) {
-                await().atMost(PATIENCE).until(() -> member.machine.size() >= expected.size());
+                await().atMost(TIMEOUT).until(() -> member.machine.size() >= expected.size());
                 assertThat(member.machine.values()).isEqualTo(expected);
             }
         }
@@ -84,7 +84,7 @@ final class JRaftGroupTest {
         try (var cluster = TestCluster.calm(root, "formats", 3)) {
             Member leader = cluster.leader();
             // Who is slow counts as one that does not answer.
-            await().atMost(PATIENCE).until(() -> leader.group().memberFormats().get(30, TimeUnit.SECONDS)
+            await().atMost(TIMEOUT).until(() -> leader.group().memberFormats().get(30, TimeUnit.SECONDS)
                     .equals(new MemberFormats(1, true)));
             cluster.follower().close();
             assertThat(leader.group().memberFormats().get(30, TimeUnit.SECONDS)).isEqualTo(new MemberFormats(1, false));
@@ -96,7 +96,7 @@ final class JRaftGroupTest {
         try (var cluster = TestCluster.calm(root, "refuse", 3)) {
             Member leader = cluster.leader();
             Member follower = cluster.follower();
-            await().atMost(PATIENCE).until(() -> follower.group().leadership().leader() != null);
+            await().atMost(TIMEOUT).until(() -> follower.group().leadership().leader() != null);
             Outcome outcome = TestCluster.propose(follower.group(), 1).get(30, TimeUnit.SECONDS);
             assertThat(outcome.failure()).isEqualTo(new RaftFailure.NotLeader(leader.address));
         }

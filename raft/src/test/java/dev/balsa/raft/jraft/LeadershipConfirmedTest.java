@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +27,7 @@ final class LeadershipConfirmedTest {
             cluster.write(1);
             long term = cluster.leader().group().leadership().term();
             for (Member member : cluster.members) {
-                await().atMost(PATIENCE).until(() -> ask(rpc, member, "confirm", term));
+                await().atMost(TIMEOUT).until(() -> ask(rpc, member, "confirm", term));
                 assertThat(ask(rpc, member, "confirm", term - 1)).isFalse();
                 assertThat(ask(rpc, member, "confirm", term + 1)).isFalse();
                 assertThat(ask(rpc, member, "another", term)).isFalse();
@@ -44,12 +44,12 @@ final class LeadershipConfirmedTest {
             long term = first.group().leadership().term();
             Member next = cluster.follower();
             TestCluster.handOver(first, next);
-            await().atMost(PATIENCE).until(() -> next.group().leadership().isLeader());
-            int confirmations = 0;
+            await().atMost(TIMEOUT).until(() -> next.group().leadership().isLeader());
+            int readIndexRounds = 0;
             for (Member member : cluster.members) {
-                confirmations += ask(rpc, member, "deny", term) ? 1 : 0;
+                readIndexRounds += ask(rpc, member, "deny", term) ? 1 : 0;
             }
-            assertThat(confirmations).isLessThan(2);
+            assertThat(readIndexRounds).isLessThan(2);
         }
     }
 
@@ -72,7 +72,7 @@ final class LeadershipConfirmedTest {
         rpc.warm(endpoint);
         var answer = new CompletableFuture<Boolean>();
         InvokeCallback callback = (yes, error) -> answer.complete(Boolean.TRUE.equals(yes));
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             rpc.confirm(endpoint, RaftRpc.question(group, term), callback, 10_000);
             return true;
         });

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,7 +34,7 @@ final class MembershipTest {
             a.restart();
             b.restart();
             // Two of three are a majority, but the third may hold a group's data.
-            await().during(Duration.ofMillis(1_500)).atMost(PATIENCE).until(() -> a.group().node() == null
+            await().during(Duration.ofMillis(1_500)).atMost(TIMEOUT).until(() -> a.group().node() == null
                     && b.group().node() == null
                     && a.group().status().role().equals("waiting"));
             cluster.members.get(2).restart();
@@ -63,7 +63,7 @@ final class MembershipTest {
             Member dead = cluster.leader();
             dead.close();
             cluster.write(2);
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.leader().group().status().followers())
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.leader().group().status().followers())
                     .hasSize(2).filteredOn(follower -> !follower.alive()).extracting(GroupStatus.Follower::peer)
                     .containsExactly(dead.address));
         }
@@ -78,7 +78,7 @@ final class MembershipTest {
             Member wiped = others.get(0);
             Member behind = others.get(1);
             // The entry is on the leader and on the member that will forget it.
-            await().atMost(PATIENCE).until(() -> behind.machine.size() >= 1);
+            await().atMost(TIMEOUT).until(() -> behind.machine.size() >= 1);
             behind.close();
             cluster.write(2);
             wiped.awaitValue(2);
@@ -87,13 +87,13 @@ final class MembershipTest {
             wiped.restart();
             behind.restart();
             // Two of three are up: with the wiped one's vote they would elect a leader that never saw entry 2.
-            await().during(Duration.ofSeconds(3)).atMost(PATIENCE).until(() -> !behind.group().leadership().isLeader()
+            await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> !behind.group().leadership().isLeader()
                     && wiped.group().node() == null);
             leader.restart();
             behind.awaitValue(2);
             // The leader takes the wiped member out and in again by itself.
             wiped.awaitValue(2);
-            await().atMost(PATIENCE).until(() -> cluster.leader().group().peers().contains(wiped.address));
+            await().atMost(TIMEOUT).until(() -> cluster.leader().group().peers().contains(wiped.address));
         }
     }
 
@@ -257,7 +257,7 @@ final class MembershipTest {
             Member before = cluster.leader();
             Member target = cluster.follower();
             TestCluster.handOver(before, target);
-            await().atMost(PATIENCE).until(() -> target.group().leadership().isLeader());
+            await().atMost(TIMEOUT).until(() -> target.group().leadership().isLeader());
             assertThat(before.machine.stops()).isPositive().isEqualTo(before.machine.leaderTerms().size());
             assertThat(before.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
         }
@@ -290,7 +290,7 @@ final class MembershipTest {
                 assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS)).isFalse();
                 cluster.write(3);
             }
-            await().atMost(PATIENCE).until(() -> held.values().size() > 400);
+            await().atMost(TIMEOUT).until(() -> held.values().size() > 400);
             assertThat(leader.group().leadership().isLeader()).isTrue();
             TestCluster.handOver(leader, target);
         }

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,8 +45,8 @@ final class MovedMembersTest {
             cluster.write(2);
             List<String> today = cluster.addresses();
             for (Member member : cluster.members) {
-                await().atMost(PATIENCE).until(() -> member.machine.values().containsAll(List.of(1L, 2L)));
-                await().atMost(PATIENCE).untilAsserted(() -> {
+                await().atMost(TIMEOUT).until(() -> member.machine.values().containsAll(List.of(1L, 2L)));
+                await().atMost(TIMEOUT).untilAsserted(() -> {
                     assertThat(member.group().peers()).containsExactlyInAnyOrderElementsOf(today);
                     assertThat(member.group().leadership().leader()).isEqualTo(cluster.leader().address);
                 });
@@ -67,7 +67,7 @@ final class MovedMembersTest {
                 moving.restart();
                 cluster.write(++value);
                 long expected = value;
-                await().atMost(PATIENCE).until(() -> moving.machine.values().contains(expected));
+                await().atMost(TIMEOUT).until(() -> moving.machine.values().contains(expected));
             }
             // Each of them counts: any two are a majority.
             for (Member member : List.copyOf(cluster.members)) {
@@ -75,7 +75,7 @@ final class MovedMembersTest {
                 cluster.write(++value);
                 member.restart();
                 long expected = value;
-                await().atMost(PATIENCE).until(() -> member.machine.values().contains(expected));
+                await().atMost(TIMEOUT).until(() -> member.machine.values().contains(expected));
             }
         }
     }
@@ -98,14 +98,14 @@ final class MovedMembersTest {
                 first.restart();
                 long value = 10 * round + 1;
                 cluster.write(value);
-                await().atMost(PATIENCE).until(() -> first.machine.values().contains(value));
+                await().atMost(TIMEOUT).until(() -> first.machine.values().contains(value));
                 for (Member member : members.subList(1, 3)) {
                     member.close();
                     member.restart();
                     cluster.write(value + 1);
                 }
                 for (Member member : members) {
-                    await().atMost(PATIENCE).untilAsserted(() -> {
+                    await().atMost(TIMEOUT).untilAsserted(() -> {
                         assertThat(member.machine.values()).contains(value, value + 1);
                         assertThat(member.group().peers()).containsExactlyInAnyOrderElementsOf(after);
                     });
@@ -134,7 +134,7 @@ final class MovedMembersTest {
             next.set(position, "127.0.0.1:1");
             cluster.ids = Map.of(next.get(0), "a", next.get(1), "b", next.get(2), "c");
             moving.start(next);
-            await().atMost(PATIENCE).untilAsserted(
+            await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(moving.group().leadership().leader()).isEqualTo("127.0.0.1:1"));
             cluster.write(2);
             moving.awaitValue(2);
@@ -152,7 +152,7 @@ final class MovedMembersTest {
             cluster.members.get(2).start(first);
             cluster.members.get(3).start(second);
             for (Member member : cluster.members) {
-                await().atMost(PATIENCE).untilAsserted(() -> assertThat(member.group().status().problem())
+                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(member.group().status().problem())
                         .contains("is not founded")
                         .contains(String.join(" ", first))
                         .contains(String.join(" ", second)));

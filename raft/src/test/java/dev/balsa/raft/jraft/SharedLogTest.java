@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +70,7 @@ final class SharedLogTest {
     }
 
     private static RaftGroup leader(List<Host> hosts, String name) {
-        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> hosts.stream()
+        return await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> hosts.stream()
                 .map(host -> host.groups.get(name))
                 .filter(group -> group.leadership().isLeader()).findFirst().orElse(null), group -> group != null);
     }
@@ -103,7 +103,7 @@ final class SharedLogTest {
     private static void awaitAll(List<Host> hosts) {
         List<Long> expected = LongStream.range(0, (long) WAVES * WAVE).boxed().toList();
         for (Host host : hosts) {
-            host.machines.forEach((name, machine) -> await().atMost(PATIENCE).untilAsserted(
+            host.machines.forEach((name, machine) -> await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(machine.values()).as(name).isEqualTo(expected)));
         }
     }

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import static dev.balsa.raft.jraft.TestCluster.PATIENCE;
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -74,7 +74,7 @@ final class SnapshotTest {
                 cluster.write(i);
             }
             leader.save();
-            await().atMost(PATIENCE).until(() -> leader.group().status().firstIndex() > 50);
+            await().atMost(TIMEOUT).until(() -> leader.group().status().firstIndex() > 50);
             cluster.write(200);
             away.restart();
             List<Long> expected = LongStream.rangeClosed(0, 200).boxed().toList();

@@ -31,7 +31,7 @@ final class TestCluster implements AutoCloseable {
     /** Which log the tests run on; both must pass. */
     static final String STORE = System.getProperty("balsa.test.log", "segments");
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int ELECTION_MILLIS = 500;
     private static final int CALM_MILLIS = 8_000;
 
@@ -81,7 +81,7 @@ final class TestCluster implements AutoCloseable {
 
         /** Until its machine has the value. */
         void awaitValue(long value) {
-            await().atMost(PATIENCE).until(() -> machine.values().contains(value));
+            await().atMost(TIMEOUT).until(() -> machine.values().contains(value));
         }
 
         /** Writes a snapshot. */
@@ -140,7 +140,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits for a leader, which the members that are open now believe in for longer from then on. */
     TestCluster calm() {
-        await().atMost(PATIENCE).until(() -> members.stream().allMatch(m -> m.isOpen() && m.group().node() != null));
+        await().atMost(TIMEOUT).until(() -> members.stream().allMatch(m -> m.isOpen() && m.group().node() != null));
         Member leader;
         do {
             leader = leader();
@@ -188,7 +188,7 @@ final class TestCluster implements AutoCloseable {
 
     Member leader() {
         Member known = leaderNow();
-        return known != null ? known : await().atMost(PATIENCE).until(this::leaderNow, m -> m != null);
+        return known != null ? known : await().atMost(TIMEOUT).until(this::leaderNow, m -> m != null);
     }
 
     private @Nullable Member leaderNow() {
@@ -232,7 +232,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Proposes until it is applied; the value may then be in the log more than once. */
     void write(long value) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> propose(leader().group(), value).get(30, TimeUnit.SECONDS).failure() == null);
@@ -240,12 +240,12 @@ final class TestCluster implements AutoCloseable {
 
     /** Hands leadership over, and over again while the other is not found to have applied the log in time. */
     static void handOver(Member from, Member to) {
-        await().atMost(PATIENCE).until(() -> from.group().transferLeadership(to.address).get(30, TimeUnit.SECONDS));
+        await().atMost(TIMEOUT).until(() -> from.group().transferLeadership(to.address).get(30, TimeUnit.SECONDS));
     }
 
     /** Has the member lead, whoever is elected meanwhile. */
     void handOverTo(Member next) {
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
             if (!next.group().leadership().isLeader()) {
                 var _ = leader().group().transferLeadership(next.address).get(30, TimeUnit.SECONDS);
             }
@@ -255,7 +255,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Has whoever leads take a member out, when no other change is under way. */
     void remove(Member member) {
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             RaftGroup group = leader().group();
             try {
                 if (group.peers().contains(member.address)) {
@@ -273,7 +273,7 @@ final class TestCluster implements AutoCloseable {
      * way, in which two majorities are needed.
      */
     void awaitMember(Member member) {
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             RaftGroup group = leader().group();
             long last = group.status().lastIndex();
             return group.peers().contains(member.address) && members.stream().filter(Member::isOpen).allMatch(

@@ -183,7 +183,7 @@ final class JournalCrashTest {
             Journal in = Objects.requireNonNull(journal);
             List<Store> open = stores.values().stream().filter(store -> store.log != null).toList();
             if (open.isEmpty() || random.nextInt(30) == 0) {
-                in.settle(in.due());
+                in.checkpoint(in.due());
                 return;
             }
             Store one = open.get(random.nextInt(open.size()));

@@ -121,7 +121,7 @@ final class JournalTest {
             }
             assertThat(log.syncedIndex()).isLessThan(next - 1);
             assertThat(journal.due()).as("it is being settled").isZero();
-            journal.settle(due);
+            journal.checkpoint(due);
             assertThat(log.syncedIndex()).isEqualTo(next - 1);
             assertThat(journal.due()).isZero();
         }

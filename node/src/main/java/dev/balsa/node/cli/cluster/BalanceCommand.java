@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Balance;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -30,11 +30,11 @@ import picocli.CommandLine.Parameters;
         })
 final class BalanceCommand extends Subcommand implements Callable<Integer> {
     /** As people write them. */
-    private enum Wish { on, off, now }
+    private enum Mode { on, off, now }
 
     @Parameters(paramLabel = "on|off|now", description = "What it is to do.")
     @SuppressWarnings("NullAway.Init")
-    private Wish wish;
+    private Mode mode;
 
     @Option(names = "--dry-run", description = "Only says what comes next.")
     private boolean dryRun;
@@ -45,14 +45,14 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         if (!dryRun) {
-            boolean news = new Balance(() -> cluster.again(access, List.of()), access).set(switch (wish) {
-                case on -> Wishes.Balance.ON;
-                case off -> Wishes.Balance.OFF;
-                case now -> Wishes.Balance.NOW;
+            boolean news = new Balance(() -> cluster.again(access, List.of()), access).set(switch (mode) {
+                case on -> PlacementPolicy.Balance.ON;
+                case off -> PlacementPolicy.Balance.OFF;
+                case now -> PlacementPolicy.Balance.NOW;
             });
-            say(!news ? "nothing to do: so it is" : switch (wish) {
+            say(!news ? "nothing to do: so it is" : switch (mode) {
                 case on -> "leaders and replicas spread by themselves; 'balsa cluster balance off' ends that";
                 case off -> "leaders and replicas stay where they are; 'balsa cluster balance on' ends that";
                 case now -> "leaders go where they belong";

@@ -2,8 +2,8 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.GroupCount;
 import dev.balsa.node.cli.remote.SlotOrders;
 import dev.balsa.proto.slot.Slots;
@@ -52,27 +52,27 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             @Option(names = "--to", required = true, paramLabel = "GROUP",
                     description = "Its number in 'balsa status'.") int target,
             @Option(names = "--wait", paramLabel = "SECONDS",
-                    description = "Waits at most so long until they have moved.") int patience,
+                    description = "Waits at most so long until they have moved.") int timeout,
             @Option(names = "--dry-run", description = "Only says what would move.") boolean dryRun,
             @Mixin AnyNode cluster)
             throws IOException, InterruptedException {
-        BitSet wished = parse(slots);
+        BitSet desired = parse(slots);
         SlotOrders orders = orders(cluster);
         PrintWriter out = spec.commandLine().getOut();
         if (dryRun) {
-            List<String> plan = orders.plan(wished, target);
+            List<String> plan = orders.plan(desired, target);
             (plan.isEmpty() ? List.of("nothing: group " + target + " has them") : plan).forEach(out::println);
             out.flush();
             return 0;
         }
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         new GroupCount(() -> cluster.report(access), access).requireCalm();
-        int count = orders.give(wished, target);
+        int count = orders.give(desired, target);
         out.println(count == 0 ? "nothing to do: group " + target + " has them"
                 : count + " slots are on their way to group " + target + "; 'balsa cluster cancel' ends that");
         out.flush();
-        if (count > 0 && patience > 0) {
-            awaitMoved(orders, patience, out);
+        if (count > 0 && timeout > 0) {
+            awaitMoved(orders, timeout, out);
         }
         return 0;
     }
@@ -81,11 +81,11 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             + " groups; what has moved stays where it is.")
     int cancel(
             @Option(names = "--wait", paramLabel = "SECONDS",
-                    description = "Waits at most so long until steps that are under way have ended.") int patience,
+                    description = "Waits at most so long until steps that are under way have ended.") int timeout,
             @Option(names = "--dry-run", description = "Only says what would end.") boolean dryRun,
             @Mixin AnyNode cluster)
             throws IOException, InterruptedException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         GroupCount groups = new GroupCount(() -> cluster.report(access), access);
         SlotOrders orders = orders(cluster);
         if (dryRun) {
@@ -96,8 +96,8 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         groups.cancel();
         orders.cancel();
         say("no more slots will move; the command that ordered them has them go on");
-        if (patience > 0) {
-            awaitMoved(orders, patience, spec.commandLine().getOut());
+        if (timeout > 0) {
+            awaitMoved(orders, timeout, spec.commandLine().getOut());
         }
         return 0;
     }
@@ -111,19 +111,19 @@ public final class ClusterCommand extends Subcommand implements Runnable {
     }
 
     private static SlotOrders orders(AnyNode cluster) {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         return new SlotOrders(() -> cluster.report(access), access);
     }
 
-    private static void awaitMoved(SlotOrders orders, int patience, PrintWriter out)
+    private static void awaitMoved(SlotOrders orders, int timeout, PrintWriter out)
             throws IOException, InterruptedException {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean moved = orders.await(until, left -> {
             out.println(left == 0 ? "all have arrived; clients are told" : left + " slots are left");
             out.flush();
         });
         if (!moved) {
-            throw new UserError("after " + patience + " s it is still under way; it goes on by itself");
+            throw new UserError("after " + timeout + " s it is still under way; it goes on by itself");
         }
     }
 }

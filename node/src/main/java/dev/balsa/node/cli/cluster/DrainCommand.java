@@ -2,11 +2,11 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.Leading;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.cli.remote.LeaderPreference;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.List;
@@ -39,7 +39,7 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
     private boolean undo;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until it leads nothing.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says what would happen.")
     private boolean dryRun;
@@ -50,12 +50,12 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access access = cluster.access();
-        Leading leading = new Leading(() -> cluster.again(access, List.of()), access);
+        ConnectOptions access = cluster.access();
+        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
         ClusterReport report = cluster.again(access, List.of());
         ClusterMap.Node node = report.node(name);
-        String who = Standing.name(report, node.id());
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        String who = ReplicaHealth.name(report, node.id());
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean news = leading.drain(node, !undo, dryRun);
         if (undo) {
             say(!news ? "nothing to do: " + who + " is not drained"
@@ -71,9 +71,9 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
         }
         say(who + (news ? " is to lead nothing from now on" : " is drained already") + "; 'balsa cluster drain " + name
                 + " --undo' ends that");
-        if (patience > 0) {
+        if (timeout > 0) {
             if (!leading.await(node, List::isEmpty, until)) {
-                throw new UserError("after " + patience + " s it still leads " + groups(leading.ledBy(node))
+                throw new UserError("after " + timeout + " s it still leads " + groups(leading.ledBy(node))
                         + ": nobody else is up to date. It goes on by itself");
             }
             say("it leads nothing");

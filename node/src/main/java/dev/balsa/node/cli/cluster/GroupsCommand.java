@@ -2,8 +2,8 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.GroupCount;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +34,7 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
     private int count;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until there are.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says what would be done.")
     private boolean dryRun;
@@ -45,22 +45,22 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         GroupCount groups = new GroupCount(() -> cluster.again(access, List.of()), access);
         if (dryRun) {
             List<String> plan = groups.plan(count);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);
             return 0;
         }
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
-        if (!groups.wish(count)) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
+        if (!groups.setDesired(count)) {
             say("nothing to do: there are so many, with as many slots each");
             return 0;
         }
         say("the cluster is on its way; 'balsa cluster cancel' ends that");
-        if (patience > 0) {
+        if (timeout > 0) {
             if (!groups.await(count, until, this::say)) {
-                throw new UserError("after " + patience + " s it is still under way; it goes on by itself");
+                throw new UserError("after " + timeout + " s it is still under way; it goes on by itself");
             }
             say("done; clients are told");
         }

@@ -2,11 +2,11 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.Leading;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.cli.remote.LeaderPreference;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +43,7 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
     private boolean undo;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until the node leads it.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says what would happen.")
     private boolean dryRun;
@@ -57,8 +57,8 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         if (undo == (name != null)) {
             throw new UserError("say either who is to lead it, or --undo: balsa cluster lead GROUP NODE");
         }
-        Access access = cluster.access();
-        Leading leading = new Leading(() -> cluster.again(access, List.of()), access);
+        ConnectOptions access = cluster.access();
+        LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
         if (name == null) {
             say(!leading.leadByChoice(group, dryRun) ? "nothing to do: the cluster chooses who leads group " + group
                     : "the cluster " + (dryRun ? "would choose" : "chooses") + " again who leads group " + group);
@@ -66,8 +66,8 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         }
         ClusterReport report = cluster.again(access, List.of());
         ClusterMap.Node node = report.node(name);
-        String who = Standing.name(report, node.id());
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        String who = ReplicaHealth.name(report, node.id());
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean news = leading.lead(group, node, dryRun);
         boolean leads = leading.ledBy(node).contains(group);
         if (dryRun) {
@@ -77,9 +77,9 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         }
         say(who + " is " + (news ? "" : "already ") + "to lead group " + group + "; 'balsa cluster lead " + group
                 + " --undo' ends that");
-        if (patience > 0) {
+        if (timeout > 0) {
             if (!leading.await(node, led -> led.contains(group), until)) {
-                throw new UserError("after " + patience + " s it does not lead yet: it is down or not up to date. The"
+                throw new UserError("after " + timeout + " s it does not lead yet: it is down or not up to date. The"
                         + " group goes on trying by itself");
             }
             say("it leads group " + group);

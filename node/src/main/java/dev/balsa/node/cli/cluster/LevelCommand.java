@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.Levels;
+import dev.balsa.node.cli.remote.ClusterVersions;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -40,15 +40,15 @@ final class LevelCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         ClusterReport report = cluster.report(access);
-        Levels.requirePossible(report, level);
-        if (Levels.below(report, level).isEmpty()) {
+        ClusterVersions.requirePossible(report, level);
+        if (ClusterVersions.below(report, level).isEmpty()) {
             say("nothing to do: all nodes are at level " + level + " or above");
         } else if (dryRun) {
             say("all nodes can have level " + level + "; the version before could not read their data afterwards");
         } else {
-            Levels.raise(report, level, access);
+            ClusterVersions.raise(report, level, access);
             say("all nodes are at level " + level + "; there is no way back to the version before but a dump");
         }
         return 0;

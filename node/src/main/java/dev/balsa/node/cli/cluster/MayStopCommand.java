@@ -1,9 +1,9 @@
 package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.StopQuestion;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.cli.remote.StopCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -37,14 +37,14 @@ final class MayStopCommand extends Subcommand implements Callable<Integer> {
     private AnyNode cluster;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Asks again for so long while the answer is no.")
-    private int patience;
+    private int timeout;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access who = cluster.access();
-        StopQuestion question = new StopQuestion(() -> cluster.report(who), who,
+        ConnectOptions who = cluster.access();
+        StopCheck question = new StopCheck(() -> cluster.report(who), who,
                 spec.commandLine().getErr()::println);
-        String objection = question.ask(node, patience);
+        String objection = question.ask(node, timeout);
         PrintWriter out = spec.commandLine().getOut();
         out.println(objection == null ? "yes" : "no: " + objection);
         out.flush();

@@ -2,16 +2,16 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.Copying;
 import dev.balsa.node.cli.remote.MapChange;
-import dev.balsa.node.cli.remote.Patience;
+import dev.balsa.node.cli.remote.Polling;
 import dev.balsa.node.cli.remote.ReplicaCount;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,15 +55,15 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
 
     @Option(names = "--wait", paramLabel = "SECONDS",
             description = "Waits at most so long until it can be removed, and all groups go on without it.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says whether it could be done.")
     private boolean dryRun;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access access = cluster.access();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        ConnectOptions access = cluster.access();
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         ClusterReport report = cluster.report(access);
         ClusterMap.Node node = report.node(name);
         String objection = objection(report, node);
@@ -73,11 +73,11 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
             objection = objection(report, node);
         }
         if (objection != null) {
-            throw new UserError(Standing.name(report, node.id()) + " cannot be removed now: " + objection);
+            throw new UserError(ReplicaHealth.name(report, node.id()) + " cannot be removed now: " + objection);
         }
         PrintWriter out = spec.commandLine().getOut();
-        String what = Standing.name(report, node.id()) + " (" + node.clusterAddress() + ")";
-        Wishes.Spread spread = ReplicaCount.wished(report);
+        String what = ReplicaHealth.name(report, node.id()) + " (" + node.clusterAddress() + ")";
+        PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         Map<String, String> zones = ReplicaCount.zones(report);
         if (dryRun) {
             out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would be left");
@@ -91,8 +91,8 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         out.println(what + " is removed from the map, which has " + map.nodes().size() + " nodes now. To take it back,"
                 + " start it with an empty directory and 'join'");
         out.flush();
-        if (patience > 0) {
-            awaitGone(() -> cluster.again(access, List.of()), node, until, patience, this::say);
+        if (timeout > 0) {
+            awaitGone(() -> cluster.again(access, List.of()), node, until, timeout, this::say);
         }
         return 0;
     }
@@ -101,14 +101,14 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         if (report.map().nodes().size() == 1) {
             throw new UserError("it is the only node: stop it instead");
         }
-        return Standing.objection(report, node);
+        return ReplicaHealth.objection(report, node);
     }
 
     /** Waits until all groups go on without it. */
-    static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int patience,
+    static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int timeout,
             Consumer<String> progress) throws InterruptedException {
-        if (!Patience.forGroups(until, () -> reports.get().counting(node), progress)) {
-            throw new UserError("after " + patience + " s some group still counts it; they go on by themselves, see"
+        if (!Polling.forGroups(until, () -> reports.get().counting(node), progress)) {
+            throw new UserError("after " + timeout + " s some group still counts it; they go on by themselves, see"
                     + " 'balsa status'");
         }
     }

@@ -2,13 +2,13 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.Copying;
 import dev.balsa.node.cli.remote.MapChange;
-import dev.balsa.node.cli.remote.Patience;
-import dev.balsa.node.cli.remote.Standing;
+import dev.balsa.node.cli.remote.Polling;
+import dev.balsa.node.cli.remote.ReplicaHealth;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
 
     @Option(names = "--wait", paramLabel = "SECONDS",
             description = "Waits at most so long until the new one has joined, and the old one has left.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says what would happen.")
     private boolean dryRun;
@@ -61,12 +61,12 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Access access = cluster.access();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
+        ConnectOptions access = cluster.access();
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         ClusterReport report = cluster.again(access, List.of());
         ClusterMap.Node leaving = report.node(old);
         Optional<ClusterMap.Node> coming = coming(report);
-        if (coming.isEmpty() && !dryRun && patience > 0) {
+        if (coming.isEmpty() && !dryRun && timeout > 0) {
             say(successor + " is not there yet: start it with 'balsa node --join " + join(report, leaving) + "'");
         }
         while (coming.isEmpty() && !dryRun && System.nanoTime() - until < 0) {
@@ -77,13 +77,13 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or does not"
                 + " answer. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
                 + "', and say this again; nothing has changed"));
-        String names = Standing.name(report, leaving.id()) + " (" + leaving.clusterAddress() + ") ";
-        String place = Standing.name(report, next.id()) + " (" + next.clusterAddress() + ")";
+        String names = ReplicaHealth.name(report, leaving.id()) + " (" + leaving.clusterAddress() + ") ";
+        String place = ReplicaHealth.name(report, next.id()) + " (" + next.clusterAddress() + ")";
         if (next.equals(leaving)) {
             throw new UserError(old + " and " + successor + " are the same node");
         }
         // One that has just died may have led groups.
-        boolean _ = Patience.until(until,
+        boolean _ = Polling.until(until,
                 () -> cluster.again(access, List.of()).leads().stream().allMatch(lead -> lead.leader() != null));
         requireCopies(cluster.again(access, List.of()), leaving);
         if (dryRun) {
@@ -97,8 +97,8 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
                 .apply(map -> Placement.replaced(map, leaving.id(), next.id()));
         say(names + "leaves when " + place + " has all data. To take it back, start it with an empty directory and"
                 + " 'join'");
-        if (patience > 0) {
-            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, patience, this::say);
+        if (timeout > 0) {
+            RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, timeout, this::say);
             say("it has left");
         }
         return 0;
@@ -107,7 +107,7 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
     /** A node that was taken out does not start again: whatever it has must be elsewhere, too. */
     private static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
         for (ClusterReport.Lead lead : report.leads()) {
-            String name = Standing.name(report, leaving.id());
+            String name = ReplicaHealth.name(report, leaving.id());
             if (lead.group().members().equals(List.of(leaving.id()))) {
                 throw new UserError(name + " holds the only copy of group " + lead.group().id() + ". First: balsa"
                         + " cluster replicas 3 --wait 600");

@@ -2,10 +2,10 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.ReplicaCount;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,7 +40,7 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
     private @Nullable String whole;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until it is so.")
-    private int patience;
+    private int timeout;
 
     @Option(names = "--dry-run", description = "Only says what would move.")
     private boolean dryRun;
@@ -54,24 +54,25 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
         if (!count.equals("all") && !count.matches("[1-9][0-9]{0,2}")) {
             throw new UserError("'" + count + "' is no number of replicas: say 1, 3, 5 …, or 'all'");
         }
-        Access access = cluster.access();
+        ConnectOptions access = cluster.access();
         ReplicaCount replicas = new ReplicaCount(questions -> cluster.again(access, questions), access);
-        Wishes.Spread wished = count.equals("all") ? Wishes.Spread.ALL : new Wishes.Spread(Integer.parseInt(count),
+        PlacementPolicy.Spread desired = count.equals("all") ? PlacementPolicy.Spread.ALL
+                : new PlacementPolicy.Spread(Integer.parseInt(count),
                 whole == null ? "" : cluster.again(access, List.of()).node(whole).id());
         if (dryRun) {
-            List<String> plan = replicas.plan(wished);
+            List<String> plan = replicas.plan(desired);
             (plan.isEmpty() ? List.of("nothing to do") : plan).forEach(this::say);
             return 0;
         }
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(patience);
-        if (!replicas.wish(wished)) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
+        if (!replicas.setDesired(desired)) {
             say("nothing to do: so it is");
             return 0;
         }
-        say("replicas are on their way" + (wished.isAll() ? "" : "; 'balsa cluster replicas all' brings them back"));
-        if (patience > 0) {
-            if (!replicas.await(wished, until, this::say)) {
-                throw new UserError("after " + patience + " s they are still under way; it goes on by itself");
+        say("replicas are on their way" + (desired.isAll() ? "" : "; 'balsa cluster replicas all' brings them back"));
+        if (timeout > 0) {
+            if (!replicas.await(desired, until, this::say)) {
+                throw new UserError("after " + timeout + " s they are still under way; it goes on by itself");
             }
             say("done");
         }

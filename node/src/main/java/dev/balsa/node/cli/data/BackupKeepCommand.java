@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.backup.Archive;
-import dev.balsa.node.backup.Keeper;
+import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
@@ -46,7 +46,8 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
             throw new UserError(spool + " is no directory to write to: name another one with --spool");
         }
         Archive archive = place.archive();
-        new Keeper(origin.origin(), archive, new Keeper.Plan(every, keep, true, spool), this::say).run();
+        new ContinuousBackup(origin.origin(), archive, new ContinuousBackup.Plan(every, keep, true, spool), this::say)
+                .run();
         return 0;
     }
 }

@@ -15,15 +15,16 @@ import picocli.CommandLine.Mixin;
 final class BackupListCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
     @Override
     public Integer call() throws IOException {
         Archive.Catalog catalog = place.archive().catalog();
         for (Backup backup : catalog.backups()) {
             Instant end = catalog.log().end(backup);
-            say(String.format(Locale.ROOT, "%s  %s  %10s%s", backup.id(), backup.moment(), Length.size(backup.bytes()),
-                    end.equals(backup.moment()) ? "" : "  and any second up to " + end));
+            say(String.format(Locale.ROOT, "%s  %s  %10s%s", backup.id(), backup.recoveryPoint(),
+                    Length.size(backup.bytes()),
+                    end.equals(backup.recoveryPoint()) ? "" : "  and any second up to " + end));
         }
         return 0;
     }

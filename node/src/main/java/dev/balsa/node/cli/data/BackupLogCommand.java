@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
@@ -42,10 +42,12 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--command", split = ",", paramLabel = "NAME", description = "Only changes by these commands.")
     private List<String> commands = List.of();
 
-    @Option(names = "--from", paramLabel = "TIME", converter = Moment.class, description = "Only later changes.")
+    @Option(names = "--from", paramLabel = "TIME", converter = InstantConverter.class,
+            description = "Only later changes.")
     private @Nullable Instant from;
 
-    @Option(names = "--to", paramLabel = "TIME", converter = Moment.class, description = "Only earlier changes.")
+    @Option(names = "--to", paramLabel = "TIME", converter = InstantConverter.class,
+            description = "Only earlier changes.")
     private @Nullable Instant to;
 
     private boolean found;

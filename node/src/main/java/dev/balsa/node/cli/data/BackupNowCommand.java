@@ -20,7 +20,7 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
@@ -36,8 +36,8 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws IOException {
         quiet();
         Archive archive = place.archive();
-        Backup backup = BackupRun.run(origin.origin(), archive, this::tell);
-        say("backup " + backup.id() + ": the state of " + backup.moment() + ", " + Length.size(backup.bytes()));
+        Backup backup = BackupRun.run(origin.origin(), archive, this::report);
+        say("backup " + backup.id() + ": the state of " + backup.recoveryPoint() + ", " + Length.size(backup.bytes()));
         if (backup.users() == null) {
             say("warning: the backup has no users, because this account lacks +acl|list");
         }
@@ -48,7 +48,7 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
         return 0;
     }
 
-    private void tell(long bytes) {
+    private void report(long bytes) {
         if (System.nanoTime() - toldNanos > TOLD_NANOS) {
             toldNanos = System.nanoTime();
             say("  " + Length.size(bytes));

@@ -3,8 +3,8 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.backup.NodeOrigin;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AccessOptions;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.migrate.SourceAddress;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +21,7 @@ final class BackupOrigin {
     private AccessOptions access;
 
     Origin origin() {
-        Access who = access.access();
+        ConnectOptions who = access.access();
         int colon = address.lastIndexOf(':');
         if (colon < 1 || !address.substring(colon + 1).matches("[0-9]{1,5}")) {
             throw new UserError("'" + address + "' is no address: use host:port");

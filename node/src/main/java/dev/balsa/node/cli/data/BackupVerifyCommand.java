@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", defaultValue = "",
             description = "Which one (default: the newest moment there is).")
@@ -34,11 +34,12 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
     public Integer call() throws IOException {
         quiet();
         Archive archive = place.archive();
-        try (Fetched fetched = Fetched.of(archive, new Restoration.Wish(id, Instant.MAX, ""), spool, this::say);
+        try (Fetched fetched =
+                Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::say);
                 Staging staging = fetched.load()) {
             fetched.requireComplete();
             say("all is well: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
-                    + fetched.moment());
+                    + fetched.recoveryPoint());
         }
         return 0;
     }

@@ -24,7 +24,8 @@ final class Fetched implements AutoCloseable {
         this.out = out;
     }
 
-    static Fetched of(Archive archive, Restoration.Wish wish, Path spool, Consumer<String> out) throws IOException {
+    static Fetched of(Archive archive, Restoration.RestoreTarget wish, Path spool, Consumer<String> out)
+            throws IOException {
         Scratch scratch = Scratch.in(spool);
         try {
             return new Fetched(scratch, Restoration.fetch(archive, wish, scratch.directory()), out);
@@ -34,7 +35,7 @@ final class Fetched implements AutoCloseable {
         }
     }
 
-    Instant moment() {
+    Instant recoveryPoint() {
         return result.moment();
     }
 
@@ -46,7 +47,7 @@ final class Fetched implements AutoCloseable {
     Staging load() throws IOException {
         result.problems().forEach(this::report);
         RedisData data = RedisData.at(scratch.directory());
-        return Staging.whole(result.times() == null ? data : data.replayedAt(result.times()), new RedisData.Hearer() {
+        return Staging.whole(result.times() == null ? data : data.replayedAt(result.times()), new RedisData.Listener() {
             @Override
             public void odd(String line) {
                 report(line);
@@ -65,7 +66,7 @@ final class Fetched implements AutoCloseable {
     /** @throws IOException if {@link #load} has reported a problem */
     void requireComplete() throws IOException {
         if (incomplete) {
-            throw new IOException("the state as of " + moment() + " is incomplete: see the lines above");
+            throw new IOException("the state as of " + recoveryPoint() + " is incomplete: see the lines above");
         }
     }
 

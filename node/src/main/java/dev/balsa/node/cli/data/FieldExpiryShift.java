@@ -28,7 +28,7 @@ final class FieldExpiryShift implements AutoCloseable {
     /** Returns the DUMP payload of a small value. */
     byte[] payload(EntryView entry) {
         byte[] payload = DumpPayload.dump(entry);
-        if (millis == 0 || entry.type() != ValueType.HASH || !entry.hasFieldDeadlines()) {
+        if (millis == 0 || entry.type() != ValueType.HASH || !entry.hasFieldExpiry()) {
             return payload;
         }
         if (scratch == null) {
@@ -41,11 +41,11 @@ final class FieldExpiryShift implements AutoCloseable {
         }
         Hashes hashes = database.hashes();
         int ref = database.find(KEY, 0, KEY.length);
-        var names = hashes.namesWithDeadline(ref);
+        var names = hashes.namesWithExpiry(ref);
         hashes.open(KEY, 0, KEY.length, ref);
         for (byte[] name : names) {
             hashes.find(hashes.ref(), name, 0, name.length);
-            hashes.setDeadline(name, 0, name.length, shifted(hashes.deadline()));
+            hashes.setExpiry(name, 0, name.length, shifted(hashes.expireAt()));
         }
         payload = DumpPayload.dump(database, hashes.ref());
         database.remove(KEY, 0, KEY.length);

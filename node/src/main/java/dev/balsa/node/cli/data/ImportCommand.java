@@ -71,13 +71,13 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
 
     private Staging read(PrintWriter out) {
         try {
-            return Staging.load(RedisData.at(file), new Told(out));
+            return Staging.load(RedisData.at(file), new WarningPrinter(out));
         } catch (IOException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }
     }
 
-    private record Told(PrintWriter out) implements RedisData.Hearer {
+    private record WarningPrinter(PrintWriter out) implements RedisData.Listener {
         @Override
         public void odd(String line) {
             out.println("  " + line);

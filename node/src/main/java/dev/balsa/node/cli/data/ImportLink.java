@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
+import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImportLink implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final int PAUSE_MILLIS = 300;
     private static final Set<String> PASSING = Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY");
 
@@ -27,13 +27,13 @@ final class ImportLink implements AutoCloseable {
     }
 
     private final String address;
-    private final Access access;
+    private final ConnectOptions access;
     private final PrintWriter out;
     private @Nullable RespClient client;
     private int database;
     private boolean reached;
 
-    ImportLink(String address, Access access, PrintWriter out) {
+    ImportLink(String address, ConnectOptions access, PrintWriter out) {
         this.address = address;
         this.access = access;
         this.out = out;
@@ -54,7 +54,7 @@ final class ImportLink implements AutoCloseable {
                 return task.run(client(), repeated);
             } catch (IOException e) {
                 close();
-                if (!reached || System.nanoTime() - since > PATIENCE_NANOS) {
+                if (!reached || System.nanoTime() - since > TIMEOUT_NANOS) {
                     throw e;
                 }
                 if (!repeated) {

@@ -101,7 +101,7 @@ final class ImportRun {
             }
             byte[] key = new byte[entry.keyLength()];
             MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
-            long deadline = entry.deadlineMillis();
+            long deadline = entry.expireAtMillis();
             byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
             if (KeyPieces.isSmall(entry)) {
                 byte[] payload = fields.payload(entry);

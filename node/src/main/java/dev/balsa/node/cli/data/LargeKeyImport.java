@@ -101,7 +101,7 @@ final class LargeKeyImport {
 
     private boolean finish() throws IOException {
         List<byte[][]> last = List.of(
-                entry.deadlineMillis() == 0 ? new byte[][] {word("PERSIST"), name}
+                entry.expireAtMillis() == 0 ? new byte[][] {word("PERSIST"), name}
                         : new byte[][] {word("PEXPIREAT"), name, deadline},
                 new byte[][] {word(replace ? "RENAME" : "RENAMENX"), name, key});
         boolean moved = link.run((client, repeated) -> {

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.migrate.Target;
+import dev.balsa.node.migrate.MigrationTarget;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,7 +16,7 @@ final class MigrateAbortCommand extends Subcommand implements Callable<Integer> 
 
     @Override
     public Integer call() throws IOException {
-        try (Target target = options.target()) {
+        try (MigrationTarget target = options.target()) {
             boolean followed = target.isFollowing();
             target.end();
             say(target + (followed ? " takes writes now" : " followed nothing"));

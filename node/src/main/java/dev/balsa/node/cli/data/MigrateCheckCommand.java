@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.Preflight;
-import dev.balsa.node.migrate.Target;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ final class MigrateCheckCommand extends Subcommand implements Callable<Integer> 
     @Override
     public Integer call() throws IOException {
         quiet();
-        try (Target target = options.target()) {
+        try (MigrationTarget target = options.target()) {
             new Preflight(options.source(), options.sourceAccess(), target, this::say)
                     .run(MigrateCommand.isScan(way), true);
         }

@@ -3,8 +3,8 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.migrate.Migration;
+import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.ScanCopy;
-import dev.balsa.node.migrate.Target;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -55,7 +55,7 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
                 + " command again with --replace" : "stopped    a target that follows stays read-only: run the same"
                 + " command to resume, or 'balsa migrate abort'"));
         Runtime.getRuntime().addShutdownHook(interrupted);
-        try (Target target = options.target()) {
+        try (MigrationTarget target = options.target()) {
             if (scans) {
                 new ScanCopy(options.source(), options.sourceAccess(), target, replace, this::say).run();
             } else {

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.migrate.Switch;
-import dev.balsa.node.migrate.Target;
+import dev.balsa.node.migrate.Cutover;
+import dev.balsa.node.migrate.MigrationTarget;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -21,8 +21,8 @@ final class MigrateFinishCommand extends Subcommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        try (Target target = options.target()) {
-            new Switch(options.source(), options.sourceAccess(), target, out::println).run();
+        try (MigrationTarget target = options.target()) {
+            new Cutover(options.source(), options.sourceAccess(), target, out::println).run();
         }
         out.flush();
         return 0;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.Access;
 import dev.balsa.node.cli.remote.AccessOptions;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.SourceAddress;
-import dev.balsa.node.migrate.Target;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -52,7 +52,7 @@ final class MigrateOptions {
         return SourceAddress.parse(source);
     }
 
-    Access sourceAccess() {
+    ConnectOptions sourceAccess() {
         String password = Objects.requireNonNullElse(System.getenv(SourceAddress.PASSWORD), "");
         boolean hasOwn = !(sourceCa + sourceCert + sourceKey).isEmpty();
         if (hasOwn && !source().tls() || anyName && sourceCa.isEmpty()) {
@@ -60,9 +60,10 @@ final class MigrateOptions {
                     + " --source-cacert");
         }
         if (!source().tls()) {
-            return new Access(source().user(), password, null);
+            return new ConnectOptions(source().user(), password, null);
         }
-        return sharesTlsOptions() ? access.withTls(source().user(), password, true) : new Access(source().user(),
+        return sharesTlsOptions() ? access.withTls(source().user(), password, true)
+                : new ConnectOptions(source().user(),
                 password, AccessOptions.context(sourceCert, sourceKey, sourceCa, "", false), !anyName);
     }
 
@@ -72,7 +73,7 @@ final class MigrateOptions {
                 && (sourceCa + sourceCert + sourceKey).isEmpty();
     }
 
-    Target target() {
-        return new Target(target, sharesTlsOptions() ? access.withoutTls() : access.access());
+    MigrationTarget target() {
+        return new MigrationTarget(target, sharesTlsOptions() ? access.withoutTls() : access.access());
     }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.migrate.Comparison;
-import dev.balsa.node.migrate.Target;
+import dev.balsa.node.migrate.LiveComparison;
+import dev.balsa.node.migrate.MigrationTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -27,8 +27,8 @@ final class MigrateVerifyCommand extends Subcommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException {
         quiet();
-        try (Target target = options.target(); Scratch scratch = Scratch.in(spool)) {
-            boolean same = new Comparison(options.source(), options.sourceAccess(), target, scratch.directory(),
+        try (MigrationTarget target = options.target(); Scratch scratch = Scratch.in(spool)) {
+            boolean same = new LiveComparison(options.source(), options.sourceAccess(), target, scratch.directory(),
                     this::say).run();
             return same ? 0 : 1;
         }

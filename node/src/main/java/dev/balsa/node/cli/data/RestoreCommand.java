@@ -46,9 +46,9 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
-    private BackupPlace place;
+    private BackupDestination place;
 
-    @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = "As it was then.")
+    @Option(names = "--at", paramLabel = "TIME", converter = InstantConverter.class, description = "As it was then.")
     private @Nullable Instant at;
 
     @Option(names = "--before", paramLabel = "COMMAND", defaultValue = "",
@@ -115,11 +115,12 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
             checkEmpty(to);
         }
         Instant until = at == null ? Instant.MAX : at;
-        try (Fetched fetched = Fetched.of(place.archive(), new Restoration.Wish(id, until, before), spool, this::say);
+        try (Fetched fetched =
+                Fetched.of(place.archive(), new Restoration.RestoreTarget(id, until, before), spool, this::say);
                 Staging all = fetched.load();
                 Staging matches = keys.isEmpty() ? null : all.matching(keys)) {
             Staging staging = matches == null ? all : matches;
-            say((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.moment());
+            say((staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of " + fetched.recoveryPoint());
             List<String> users = fetched.users();
             if (users == null && (restoresUsers || aclFile != null)) {
                 throw new UserError("this backup has no users: leave out --users and --aclfile. Nothing was restored");
@@ -128,7 +129,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 save(staging, file);
             }
             if (to != null) {
-                bring(staging, to, fetched.moment());
+                bring(staging, to, fetched.recoveryPoint());
             }
             if (users != null) {
                 restoreUsers(users);

@@ -44,7 +44,7 @@ public final class AccessOptions {
     private boolean insecure;
 
     /** @throws UserError if the options do not fit together, or a file cannot be used */
-    public Access access() {
+    public ConnectOptions access() {
         if (!tls && hasUnusedTlsOptions()) {
             throw new UserError("--cert, --key, --cacert, --cacertdir and --insecure mean nothing without --tls");
         }
@@ -56,13 +56,13 @@ public final class AccessOptions {
         return !tls && (!(certFile + keyFile + caFile + caDirectory).isEmpty() || insecure);
     }
 
-    public Access withoutTls() {
-        return new Access(user, password, null);
+    public ConnectOptions withoutTls() {
+        return new ConnectOptions(user, password, null);
     }
 
     /** Applies the options for TLS to other credentials. */
-    public Access withTls(String otherUser, String otherPassword, boolean verifiesHost) {
-        return new Access(otherUser, otherPassword, context(certFile, keyFile, caFile, caDirectory, insecure),
+    public ConnectOptions withTls(String otherUser, String otherPassword, boolean verifiesHost) {
+        return new ConnectOptions(otherUser, otherPassword, context(certFile, keyFile, caFile, caDirectory, insecure),
                 verifiesHost && !insecure);
     }
 

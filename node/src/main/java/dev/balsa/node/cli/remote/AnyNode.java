@@ -21,7 +21,7 @@ public final class AnyNode {
     private @Nullable ClusterReport last;
 
     /** @throws UserError as {@link AccessOptions#access} */
-    public Access access() {
+    public ConnectOptions access() {
         return access.access();
     }
 
@@ -29,15 +29,15 @@ public final class AnyNode {
         return address;
     }
 
-    public ClusterReport report(Access who) {
+    public ClusterReport report(ConnectOptions who) {
         return ClusterReport.ask(address, who);
     }
 
     /**
-     * As {@link #report(Access)}, for somebody who goes on looking: when the node that is asked is gone, another one of
-     * the last report is.
+     * As {@link #report(ConnectOptions)}, for somebody who goes on looking: when the node that is asked is gone,
+     * another one of the last report is.
      */
-    public ClusterReport again(Access who, List<List<String>> questions) {
+    public ClusterReport again(ConnectOptions who, List<List<String>> questions) {
         ClusterReport before = last;
         try {
             last = ClusterReport.ask(address, who, questions);
@@ -51,7 +51,8 @@ public final class AnyNode {
         return last;
     }
 
-    private static @Nullable ClusterReport another(ClusterReport known, Access who, List<List<String>> questions) {
+    private static @Nullable ClusterReport another(ClusterReport known, ConnectOptions who,
+            List<List<String>> questions) {
         for (ClusterMap.Node node : known.map().nodes()) {
             try {
                 return ClusterReport.ask(ClusterReport.addressOf(node), who, questions);

@@ -3,7 +3,7 @@ package dev.balsa.node.cli.remote;
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,32 +13,33 @@ import java.util.function.Supplier;
 /** What leaders and replicas do by themselves, and whether they do. Used by one thread. */
 public final class Balance {
     private final Supplier<ClusterReport> reports;
-    private final PlanChange plan;
+    private final SpecChange plan;
 
-    public Balance(Supplier<ClusterReport> reports, Access access) {
+    public Balance(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
-        this.plan = new PlanChange(reports, access);
+        this.plan = new SpecChange(reports, access);
     }
 
     /** Has it go on, stand still, or hurry once; false: so it is. */
-    public boolean set(Wishes.Balance next) throws IOException, InterruptedException {
+    public boolean set(PlacementPolicy.Balance next) throws IOException, InterruptedException {
         for (ClusterReport.Answer answer : reports.get().answers()) {
             // One that does not know it could not read the first group's log any more.
             if (answer.report() != null && !answer.report().fields().containsKey("room-bytes")) {
-                throw new UserError(Standing.name(reports.get(), answer.node().id()) + " runs an older version, which"
+                throw new UserError(ReplicaHealth.name(reports.get(), answer.node().id())
+                        + " runs an older version, which"
                         + " cannot follow: upgrade it first");
             }
         }
-        if (plan.now().wishes().balance() == next) {
+        if (plan.now().policy().balance() == next) {
             return false;
         }
-        var _ = plan.apply(now -> now.with(now.wishes().with(next)));
+        var _ = plan.apply(now -> now.with(now.policy().with(next)));
         return true;
     }
 
     /** What is wished, as the leader of the first group says. */
-    static Wishes wishes(ClusterReport report) {
-        return Wishes.of(ofFirstLeader(report, "wishes"));
+    static PlacementPolicy policy(ClusterReport report) {
+        return PlacementPolicy.of(ofFirstLeader(report, "wishes"));
     }
 
     private static String ofFirstLeader(ClusterReport report, String field) {
@@ -50,22 +51,22 @@ public final class Balance {
 
     /** What comes next, or why nothing does, in a sentence. */
     public static String next(ClusterReport report) {
-        Wishes wishes = wishes(report);
-        if (wishes.balance() == Wishes.Balance.OFF) {
+        PlacementPolicy policy = policy(report);
+        if (policy.balance() == PlacementPolicy.Balance.OFF) {
             return "off, until 'balsa cluster balance on'";
         }
-        List<String> next = new ArrayList<>(replicas(report, wishes.spread()));
+        List<String> next = new ArrayList<>(replicas(report, policy.spread()));
         for (ClusterReport.Lead lead : report.leads()) {
             if (lead.leader() == null) {
                 return "waits: group " + lead.group().id() + " has no leader";
             }
-            ClusterMap.Node preferred = report.map().node(PreferredLeaders.of(report.map(), lead.group(), wishes));
+            ClusterMap.Node preferred = report.map().node(PreferredLeaders.of(report.map(), lead.group(), policy));
             boolean asked = report.map().groups().size() > 1
-                    || wishes.leaders().containsKey(lead.group().id())
-                    || wishes.drained().contains(lead.leader().id());
+                    || policy.leaders().containsKey(lead.group().id())
+                    || policy.drained().contains(lead.leader().id());
             if (asked && preferred != null && !preferred.equals(lead.leader())) {
-                next.add("group " + lead.group().id() + " goes from " + Standing.name(report, lead.leader().id())
-                        + " to " + Standing.name(report, preferred.id()) + ", when that is up to date");
+                next.add("group " + lead.group().id() + " goes from " + ReplicaHealth.name(report, lead.leader().id())
+                        + " to " + ReplicaHealth.name(report, preferred.id()) + ", when that is up to date");
             }
         }
         String byLoad = ofFirstLeader(report, "balance");
@@ -73,13 +74,13 @@ public final class Balance {
                 : byLoad.isEmpty() ? "nothing to do: leaders and replicas are where they belong" : byLoad;
     }
 
-    private static List<String> replicas(ClusterReport report, Wishes.Spread spread) {
+    private static List<String> replicas(ClusterReport report, PlacementPolicy.Spread spread) {
         ClusterMap map = report.map();
         List<String> next = new ArrayList<>();
         if (!spread.isAll()) {
             for (ClusterReport.Answer answer : report.answers()) {
                 if (answer.report() == null) {
-                    next.add(Standing.name(report, answer.node().id()) + " is down: others get its replicas after"
+                    next.add(ReplicaHealth.name(report, answer.node().id()) + " is down: others get its replicas after"
                             + " replace-dead-after-seconds, if they have room");
                 }
             }

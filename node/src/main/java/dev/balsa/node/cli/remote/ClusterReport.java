@@ -33,7 +33,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         }
 
         /** The answer to a further question, if it is a map; else an empty one. */
-        NodeReport told(int question) {
+        NodeReport extraReport(int question) {
             return new NodeReport(question < more.size() ? NodeReport.map(more.get(question)) : Map.of());
         }
 
@@ -50,7 +50,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
      */
     public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
 
-    public static ClusterReport ask(String address, Access access) {
+    public static ClusterReport ask(String address, ConnectOptions access) {
         return ask(address, access, List.of());
     }
 
@@ -59,7 +59,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
      *
      * @param questions further ones, to each node
      */
-    public static ClusterReport ask(String address, Access access, List<List<String>> questions) {
+    public static ClusterReport ask(String address, ConnectOptions access, List<List<String>> questions) {
         ClusterMap map;
         try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
             map = map(client, address);
@@ -88,12 +88,12 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();
     }
 
-    private static Answer ask(ClusterMap.Node node, Access access, List<List<String>> questions) {
+    private static Answer ask(ClusterMap.Node node, ConnectOptions access, List<List<String>> questions) {
         try (RespClient client = RespClient.open(addressOf(node), access, TIMEOUT_MILLIS)) {
             NodeReport status = status(client);
             List<Object> more = new ArrayList<>();
             for (List<String> question : questions) {
-                more.add(NodeReport.plain(client.tell(question)));
+                more.add(NodeReport.plain(client.exchange(question)));
             }
             return new Answer(node, status, "", more);
         } catch (IOException | RuntimeException e) {

@@ -2,8 +2,8 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.SlotSpread;
-import dev.balsa.node.engine.shared.GroupPlan;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.ClusterSpec;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -24,51 +24,52 @@ public final class GroupCount {
     private static final int REPLICAS_OF_A_NODE_MAX = 64;
     private static final int LOOK_MILLIS = 500;
     private static final int MAP_LOOKS = 10;
-    private static final String WISHED = "groups-wished";
+    private static final String DESIRED = "groups-wished";
 
     private final Supplier<ClusterReport> reports;
     private final SlotOrders orders;
-    private final PlanChange plan;
+    private final SpecChange plan;
 
-    public GroupCount(Supplier<ClusterReport> reports, Access access) {
+    public GroupCount(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.orders = new SlotOrders(reports, access);
-        this.plan = new PlanChange(reports, access);
+        this.plan = new SpecChange(reports, access);
     }
 
     /** Writes the wish down; false: so many are there. */
-    public boolean wish(int count) throws IOException, InterruptedException {
+    public boolean setDesired(int count) throws IOException, InterruptedException {
         requirePossible(count);
-        if (wished(reports.get()) == count) {
+        if (desired(reports.get()) == count) {
             // It is on its way already, and nobody need be up for that.
             return true;
         }
         ClusterReport report = able();
-        if (report.map().groups().size() == count && wished(report) == 0 && moves(report.map(), count).isEmpty()) {
+        if (report.map().groups().size() == count && desired(report) == 0 && moves(report.map(), count).isEmpty()) {
             return false;
         }
-        var _ = plan.apply(now -> now.wish(count, ids(report.map())));
+        var _ = plan.apply(now -> now.withGroupCount(count, ids(report.map())));
         return true;
     }
 
     /** What {@link #cancel} would end, in a sentence; none: nothing. */
     public List<String> underWay() {
-        int wished = wished(reports.get());
-        return wished == 0 ? List.of() : List.of("the change to " + many(wished) + " would end where it is");
+        int desired = desired(reports.get());
+        return desired == 0 ? List.of() : List.of("the change to " + many(desired) + " would end where it is");
     }
 
     /** Has the groups stay as they are. */
     public void cancel() throws IOException, InterruptedException {
-        if (wished(reports.get()) != 0) {
-            var _ = plan.apply(GroupPlan::givenUp);
+        if (desired(reports.get()) != 0) {
+            var _ = plan.apply(ClusterSpec::givenUp);
         }
     }
 
     /** @throws UserError if the number of groups is changing: then slots go where that needs them */
     public void requireCalm() {
-        int wished = wished(reports.get());
-        if (wished != 0) {
-            throw new UserError("the cluster is on its way to " + many(wished) + ", and its slots with it: wait for the"
+        int desired = desired(reports.get());
+        if (desired != 0) {
+            throw new UserError("the cluster is on its way to " + many(desired)
+                    + ", and its slots with it: wait for the"
                     + " end, or end it with 'balsa cluster cancel'");
         }
     }
@@ -78,11 +79,11 @@ public final class GroupCount {
             throw new UserError("a cluster has 1 to " + MAX + " groups, not " + count);
         }
         ClusterReport report = reports.get();
-        requireRoom(count, report.map().nodes().size(), ReplicaCount.wished(report));
+        requireCapacity(count, report.map().nodes().size(), ReplicaCount.desired(report));
     }
 
     /** @throws UserError if a node would have too many replicas */
-    static void requireRoom(int groups, int nodes, Wishes.Spread spread) {
+    static void requireCapacity(int groups, int nodes, PlacementPolicy.Spread spread) {
         boolean all = spread.isAll() || !spread.whole().isEmpty();
         int each = all ? groups : Math.ceilDiv(groups * Math.min(nodes, spread.replicas()), nodes);
         if (each > REPLICAS_OF_A_NODE_MAX) {
@@ -95,12 +96,12 @@ public final class GroupCount {
     private ClusterReport able() {
         ClusterReport report = reports.get();
         for (ClusterReport.Answer answer : report.answers()) {
-            String node = Standing.name(report, answer.node().id());
+            String node = ReplicaHealth.name(report, answer.node().id());
             if (answer.report() == null) {
                 throw new UserError(node + " does not answer, and every node takes part when groups come and go: start"
                         + " it, or take it out with 'balsa cluster remove'");
             }
-            if (!answer.report().fields().containsKey(WISHED)) {
+            if (!answer.report().fields().containsKey(DESIRED)) {
                 throw new UserError(node + " runs an older version, which cannot follow when groups come and go:"
                         + " upgrade it first");
             }
@@ -108,11 +109,11 @@ public final class GroupCount {
         return report;
     }
 
-    private static int wished(ClusterReport report) {
+    private static int desired(ClusterReport report) {
         ClusterReport.Lead lead = report.leads().getFirst();
         return report.answers().stream()
                 .filter(answer -> answer.report() != null && answer.node().equals(lead.leader()))
-                .mapToInt(answer -> (int) answer.report().number(WISHED)).findFirst().orElse(0);
+                .mapToInt(answer -> (int) answer.report().number(DESIRED)).findFirst().orElse(0);
     }
 
     private static List<Integer> ids(ClusterMap map) {
@@ -175,7 +176,7 @@ public final class GroupCount {
             int groups = report.map().groups().size();
             try {
                 // Not what the nodes say: they may not have heard of the wish.
-                if (plan.now().wished() == 0) {
+                if (plan.now().desired() == 0) {
                     return isThere(count);
                 }
                 String now = many(groups) + ", " + orders.left(report.map()) + " slots are on their way";

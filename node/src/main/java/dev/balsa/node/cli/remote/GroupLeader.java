@@ -17,10 +17,10 @@ final class GroupLeader {
 
     private final int group;
     private final Supplier<ClusterReport> reports;
-    private final Access access;
+    private final ConnectOptions access;
 
     /** @param reports says anew who leads */
-    GroupLeader(int group, Supplier<ClusterReport> reports, Access access) {
+    GroupLeader(int group, Supplier<ClusterReport> reports, ConnectOptions access) {
         this.group = group;
         this.reports = reports;
         this.access = access;

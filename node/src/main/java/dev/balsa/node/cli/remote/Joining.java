@@ -8,7 +8,7 @@ import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class Joining {
                 throw new UserError("'join' is for a cluster that is there, and cluster-node or cluster-members found"
                         + " one: leave out one of the two");
             }
-            return isNew(config.dir()) ? orFounding(config) : new Joining(config, null, "");
+            return isNew(config.dir()) ? orBootstrap(config) : new Joining(config, null, "");
         }
         ClusterMap kept = StartMap.kept(config.dir());
         if (kept != null) {
@@ -64,8 +64,8 @@ public final class Joining {
      * A node that founds a cluster with others may be late: they have one already, which does not know it. Then it is
      * one node more.
      */
-    private static Joining orFounding(NodeConfig config) throws IOException {
-        Access access = Access.link(config);
+    private static Joining orBootstrap(NodeConfig config) throws IOException {
+        ConnectOptions access = ConnectOptions.link(config);
         for (ClusterMap.Node other : config.members()) {
             if (other.id().equals(config.nodeId())) {
                 continue;
@@ -88,7 +88,7 @@ public final class Joining {
     }
 
     private static Joining ask(NodeConfig config) throws IOException {
-        Access access = Access.link(config);
+        ConnectOptions access = ConnectOptions.link(config);
         List<String> failures = new ArrayList<>();
         for (String word : config.value("join").trim().split("[, ]+", -1)) {
             String address = word.contains(":") ? word : word + ":" + (PLAIN_PORT + NamedMembers.CLUSTER_DISTANCE);
@@ -111,7 +111,7 @@ public final class Joining {
                 + " must be the same as theirs");
     }
 
-    private static Joining ask(NodeConfig config, String address, Access access) throws IOException {
+    private static Joining ask(NodeConfig config, String address, ConnectOptions access) throws IOException {
         try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
             ClusterMap map = ClusterReport.map(client, address);
             ClusterMap.Node self = self(config, client.localAddress());
@@ -144,9 +144,9 @@ public final class Joining {
         if (self == null) {
             return;
         }
-        Access access = Access.link(config);
+        ConnectOptions access = ConnectOptions.link(config);
         ClusterReport report = ClusterReport.ask(address, access);
-        Wishes.Spread spread = ReplicaCount.wished(report);
+        PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         new FirstSlots((int) report.answers().stream().filter(answer -> answer.report() != null)
                 .mapToLong(answer -> answer.report().number("first-groups")).max().orElse(0)).keep(config.dir());
         ClusterMap map = new MapChange(() -> ClusterReport.ask(address, access), access)
@@ -154,7 +154,7 @@ public final class Joining {
         StartMap.keep(config.dir(), map);
     }
 
-    private static ClusterMap with(ClusterMap map, ClusterMap.Node self, Wishes.Spread spread) {
+    private static ClusterMap with(ClusterMap map, ClusterMap.Node self, PlacementPolicy.Spread spread) {
         for (ClusterMap.Node node : map.nodes()) {
             if (node.raftAddress().equals(self.raftAddress()) && !node.id().equals(self.id())) {
                 throw new UserError("the cluster has a member at " + node.raftAddress()

@@ -22,7 +22,7 @@ public final class MapChange {
     private final Supplier<ClusterReport> reports;
     private final GroupLeader first;
 
-    public MapChange(Supplier<ClusterReport> reports, Access access) {
+    public MapChange(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.first = new GroupLeader(0, reports, access);
     }
@@ -37,7 +37,7 @@ public final class MapChange {
     public ClusterMap apply(UnaryOperator<ClusterMap> change) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
         requireNewNodes(report);
-        Levels.requireResharding(report);
+        ClusterVersions.requireResharding(report);
         ClusterMap map = report.map();
         for (int i = 0; i < TRIES_MAX; i++) {
             ClusterMap changed = change.apply(map);
@@ -62,7 +62,8 @@ public final class MapChange {
     private static void requireNewNodes(ClusterReport report) {
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.report() != null && !answer.report().fields().containsKey("map-epoch")) {
-                throw new UserError(Standing.name(report, answer.node().id()) + " runs an older version, which cannot"
+                throw new UserError(ReplicaHealth.name(report, answer.node().id())
+                        + " runs an older version, which cannot"
                         + " follow when nodes come and go: upgrade it first");
             }
         }

@@ -2,8 +2,8 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.shared.GroupPlan;
-import dev.balsa.node.engine.shared.Wishes;
+import dev.balsa.node.engine.shared.ClusterSpec;
+import dev.balsa.node.engine.shared.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  * it shall be. Used by one thread.
  */
 public final class ReplicaCount {
-    private final Access access;
+    private final ConnectOptions access;
     private final Reports reports;
-    private final PlanChange plan;
+    private final SpecChange plan;
 
     /** Asks all nodes. */
     @FunctionalInterface
@@ -31,10 +31,10 @@ public final class ReplicaCount {
         ClusterReport ask(List<List<String>> questions);
     }
 
-    public ReplicaCount(Reports reports, Access access) {
+    public ReplicaCount(Reports reports, ConnectOptions access) {
         this.access = access;
         this.reports = reports;
-        this.plan = new PlanChange(this::report, access);
+        this.plan = new SpecChange(this::report, access);
     }
 
     private ClusterReport report() {
@@ -42,8 +42,8 @@ public final class ReplicaCount {
     }
 
     /** What is wished, as the leader of the first group says. */
-    public static Wishes.Spread wished(ClusterReport report) {
-        return Balance.wishes(report).spread();
+    public static PlacementPolicy.Spread desired(ClusterReport report) {
+        return Balance.policy(report).spread();
     }
 
     /** The zones that nodes say they are in, by their ids. */
@@ -55,15 +55,15 @@ public final class ReplicaCount {
     }
 
     /** @throws UserError if it cannot be now */
-    private ClusterReport able(Wishes.Spread next) throws IOException, InterruptedException {
+    private ClusterReport able(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = reports.ask(List.of(List.of("CONFIG", "GET", "backup-to", "feed-max-bytes")));
         if (next.replicas() % 2 == 0 && !next.isAll()) {
             throw new UserError(next.replicas() + " replicas survive no more than " + (next.replicas() - 1)
                     + " do: say an odd number, or 'all'");
         }
-        GroupCount.requireRoom(report.map().groups().size(), report.map().nodes().size(), next);
+        GroupCount.requireCapacity(report.map().groups().size(), report.map().nodes().size(), next);
         for (ClusterReport.Answer answer : report.answers()) {
-            String node = Standing.name(report, answer.node().id());
+            String node = ReplicaHealth.name(report, answer.node().id());
             if (answer.report() == null) {
                 throw new UserError(node + " does not answer, and its replicas may have to move: start it, or take it"
                         + " out with 'balsa cluster remove'");
@@ -71,7 +71,7 @@ public final class ReplicaCount {
             if (!answer.report().fields().containsKey("zone")) {
                 throw new UserError(node + " runs an older version, which cannot follow: upgrade it first");
             }
-            NodeReport settings = answer.told(0);
+            NodeReport settings = answer.extraReport(0);
             boolean copies = !settings.text("backup-to").isEmpty()
                     || !List.of("", "0").contains(settings.text("feed-max-bytes"));
             if (copies && !next.isAll() && next.whole().isEmpty()) {
@@ -79,7 +79,7 @@ public final class ReplicaCount {
                         + " group. Say which one: balsa cluster replicas " + next.replicas() + " --whole NODE");
             }
         }
-        GroupPlan now = plan.now();
+        ClusterSpec now = plan.now();
         if (!now.isDone() || new SlotOrders(this::report, access).left(report.map()) > 0) {
             throw new UserError("groups or slots are moving now: wait for the end, or end it with"
                     + " 'balsa cluster cancel'");
@@ -88,7 +88,7 @@ public final class ReplicaCount {
     }
 
     /** What a wish would do, in one sentence each; none: nothing. */
-    public List<String> plan(Wishes.Spread next) throws IOException, InterruptedException {
+    public List<String> plan(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
         ClusterMap map = report.map();
         List<String> lines = new ArrayList<>();
@@ -117,16 +117,16 @@ public final class ReplicaCount {
     }
 
     private static String names(ClusterReport report, Set<String> ids) {
-        return ids.stream().map(id -> Standing.name(report, id)).sorted().collect(Collectors.joining(", "));
+        return ids.stream().map(id -> ReplicaHealth.name(report, id)).sorted().collect(Collectors.joining(", "));
     }
 
     /** Writes the wish down; false: so it is. */
-    public boolean wish(Wishes.Spread next) throws IOException, InterruptedException {
+    public boolean setDesired(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
-        if (plan.now().wishes().spread().equals(next) && notThere(report, next).isEmpty()) {
+        if (plan.now().policy().spread().equals(next) && notThere(report, next).isEmpty()) {
             return false;
         }
-        var _ = plan.apply(now -> now.with(now.wishes().with(next)));
+        var _ = plan.apply(now -> now.with(now.policy().with(next)));
         if (next.isAll()) {
             // Nobody looks after that: every node follows the map.
             var _ = new MapChange(this::report, access).apply(map ->
@@ -136,17 +136,18 @@ public final class ReplicaCount {
     }
 
     /** Waits until all replicas are where they belong. @return whether it came to that in time */
-    public boolean await(Wishes.Spread next, long untilNanos, Consumer<String> progress) throws InterruptedException {
-        return Patience.forGroups(untilNanos, () -> notThere(report(), next), progress);
+    public boolean await(PlacementPolicy.Spread next, long untilNanos, Consumer<String> progress)
+            throws InterruptedException {
+        return Polling.forGroups(untilNanos, () -> notThere(report(), next), progress);
     }
 
     /** The groups whose leaders do not have as many members as wished, or not those of the map. */
-    private static List<Integer> notThere(ClusterReport report, Wishes.Spread wished) {
+    private static List<Integer> notThere(ClusterReport report, PlacementPolicy.Spread desired) {
         int nodes = report.map().nodes().size();
         return report.leads().stream().filter(lead -> {
-            boolean all = wished.isAll() || lead.group().id() == 0;
+            boolean all = desired.isAll() || lead.group().id() == 0;
             List<String> members = lead.group().members();
-            return lead.report() == null || members.size() != (all ? nodes : Math.min(nodes, wished.replicas()))
+            return lead.report() == null || members.size() != (all ? nodes : Math.min(nodes, desired.replicas()))
                     || !Set.of(lead.report().text("members").split(",", -1)).equals(Set.copyOf(members));
         }).map(lead -> lead.group().id()).toList();
     }

@@ -35,7 +35,7 @@ public final class RespClient implements AutoCloseable {
     }
 
     /** Connects to {@code host:port} and says who it is, if anything is to be said. */
-    public static RespClient open(String address, Access access, int timeoutMillis) throws IOException {
+    public static RespClient open(String address, ConnectOptions access, int timeoutMillis) throws IOException {
         int colon = address.lastIndexOf(':');
         String host = colon < 0 ? address : address.substring(0, colon);
         int port = colon < 0 ? 6379 : port(address.substring(colon + 1), address);
@@ -92,7 +92,7 @@ public final class RespClient implements AutoCloseable {
     }
 
     /** Sends a request of text and returns its reply, also if it is an error. */
-    RespReply tell(List<String> words) throws IOException {
+    RespReply exchange(List<String> words) throws IOException {
         send(words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
         return receive();
     }

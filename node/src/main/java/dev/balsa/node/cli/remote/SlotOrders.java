@@ -1,6 +1,6 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cluster.SlotsShown;
+import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -21,17 +21,17 @@ public final class SlotOrders {
     private static final int LOOK_MILLIS = 500;
 
     private final Supplier<ClusterReport> reports;
-    private final Access access;
+    private final ConnectOptions access;
 
     /** @param reports says anew who leads */
-    public SlotOrders(Supplier<ClusterReport> reports, Access access) {
+    public SlotOrders(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.access = access;
     }
 
     /** The slots by the groups that have them now, but for the target. */
     private static List<ClusterMap.Group> sources(ClusterMap map, int target) {
-        ClusterMap.Group _ = Leading.group(map, target);
+        ClusterMap.Group _ = LeaderPreference.group(map, target);
         return map.groups().stream().filter(group -> group.id() != target).toList();
     }
 
@@ -96,7 +96,7 @@ public final class SlotOrders {
             int left = 0;
             boolean mapped = true;
             for (ClusterMap.Group group : map.groups()) {
-                SlotsShown state = state(group);
+                SlotReport state = state(group);
                 left += state.ordered();
                 mapped &= state.coming().isEmpty() && state.leaving().isEmpty() && state.held().equals(group.slotSet());
             }
@@ -132,8 +132,8 @@ public final class SlotOrders {
         return left;
     }
 
-    private SlotsShown state(ClusterMap.Group group) throws IOException, InterruptedException {
-        return SlotsShown.of(group, ask(group, "SHOW"));
+    private SlotReport state(ClusterMap.Group group) throws IOException, InterruptedException {
+        return SlotReport.of(group, ask(group, "SHOW"));
     }
 
     private RespReply ask(ClusterMap.Group group, String... words) throws IOException, InterruptedException {

@@ -43,7 +43,7 @@ public final class TopTable {
     /** @param report with the answers to {@link #QUESTIONS} */
     public static String of(ClusterReport report, int columns) {
         TopTable table = new TopTable(report, columns);
-        table.figures();
+        table.metrics();
         table.nodes();
         table.groups();
         table.memory();
@@ -52,7 +52,7 @@ public final class TopTable {
         return table.text.toString();
     }
 
-    private void figures() {
+    private void metrics() {
         text.append(report.healthy() ? "● well" : "✕ not well").append("  ")
                 .append(many(report.map().nodes().size(), "node")).append(", ")
                 .append(many(report.map().groups().size(), "group")).append(", ")
@@ -86,7 +86,7 @@ public final class TopTable {
     private Map<Long, Long> past(String figure, LongBinaryOperator together) {
         TreeMap<Long, Long> sums = new TreeMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
-            NodeReport told = answer.told(HISTORY);
+            NodeReport told = answer.extraReport(HISTORY);
             List<?> points = told.fields().get("figures") instanceof Map<?, ?> all
                     && all.get(figure) instanceof List<?> list ? list : List.of();
             for (int i = 0; i < points.size(); i++) {
@@ -130,7 +130,7 @@ public final class TopTable {
     }
 
     private static long newest(ClusterReport.Answer answer, String figure) {
-        return answer.told(HISTORY).fields().get("figures") instanceof Map<?, ?> all
+        return answer.extraReport(HISTORY).fields().get("figures") instanceof Map<?, ?> all
                 && all.get(figure) instanceof List<?> points && !points.isEmpty()
                 && points.getLast() instanceof Long value ? Math.max(0, value) : 0;
     }
@@ -157,7 +157,7 @@ public final class TopTable {
     private void memory() {
         Map<String, long[]> sums = new HashMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
-            if (answer.told(KEYS).fields().get("prefixes") instanceof List<?> prefixes) {
+            if (answer.extraReport(KEYS).fields().get("prefixes") instanceof List<?> prefixes) {
                 for (Object prefix : prefixes) {
                     if (prefix instanceof List<?> row && row.get(1) instanceof Long keys
                             && row.get(2) instanceof Long bytes) {

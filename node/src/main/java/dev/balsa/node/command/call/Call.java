@@ -42,7 +42,7 @@ public final class Call {
     private long start;
     private boolean mayWait;
     private boolean touches = true;
-    private Waiters.@Nullable Wish wish;
+    private Waiters.@Nullable BlockRequest blockRequest;
     private boolean sliced;
     private @Nullable SlicedReply rest;
     private Rewrite rewrite = Rewrite.DISCARD;
@@ -61,7 +61,7 @@ public final class Call {
         this.databaseIndex = databaseIndex;
         this.seed = seed;
         mayWait = false;
-        wish = null;
+        blockRequest = null;
         sliced = false;
         keyspace.beginCommand(!touches);
         return this;
@@ -117,13 +117,13 @@ public final class Call {
     }
 
     /** What the command is to wait for: then it has written no reply. Null if it has written one. */
-    public Waiters.@Nullable Wish wish() {
-        return wish;
+    public Waiters.@Nullable BlockRequest blockRequest() {
+        return blockRequest;
     }
 
     /** It has failed: there is nothing to wait for, and no rest of a reply. */
     void waitsNot() {
-        wish = null;
+        blockRequest = null;
         SlicedReply left = takeRest();
         if (left != null) {
             left.close();
@@ -152,7 +152,7 @@ public final class Call {
             text.bulk(again, i);
         }
         long deadline = timeoutMillis == 0 ? 0 : Math.max(1, nowMillis() + timeoutMillis);
-        wish = new Waiters.Wish(kind, group, keys, deadline, text.copy());
+        blockRequest = new Waiters.BlockRequest(kind, group, keys, deadline, text.copy());
         return true;
     }
 
@@ -298,7 +298,7 @@ public final class Call {
             reply.integer(0);
             return ref;
         }
-        return refusesType(ref, type) ? Keyspace.MISSING : ref;
+        return replyIfWrongType(ref, type) ? Keyspace.MISSING : ref;
     }
 
     /** As {@link #find}, without noting an access. */
@@ -342,12 +342,12 @@ public final class Call {
     }
 
     /** Replies the error of Redis and answers true, if the value behind {@code ref} is no string. */
-    public boolean refusesType(int ref) {
-        return refusesType(ref, ValueType.STRING);
+    public boolean replyIfWrongType(int ref) {
+        return replyIfWrongType(ref, ValueType.STRING);
     }
 
     /** Replies the error of Redis and answers true, if the value behind {@code ref} is of another type. */
-    public boolean refusesType(int ref, ValueType type) {
+    public boolean replyIfWrongType(int ref, ValueType type) {
         if (db().type(ref) == type) {
             return false;
         }

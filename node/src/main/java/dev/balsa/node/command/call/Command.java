@@ -22,13 +22,13 @@ public record Command(
         KeyspaceEvents.Rule events, Export export, boolean runsScript, boolean needsLevel3) {
     /** Runs it; what it does to keys is told to those who want to know. */
     public void run(Call call) {
-        Witness witness = call.context().witness();
-        if (witness == null) {
+        ChangeRecorder recorder = call.context().recorder();
+        if (recorder == null) {
             body.run(call);
         } else {
-            witness.run(this, call);
+            recorder.run(this, call);
         }
-        KeyspaceEvents.tell(call, this);
+        KeyspaceEvents.publish(call, this);
     }
 
     /** Whether it runs a script or a function that may write. */
@@ -46,7 +46,7 @@ public record Command(
             call -> call.reply().error("ERR '" + call.args().text(0) + "' is not run against a keyspace");
 
     /** Whether the front or the node's administration serves it (or refuses it). */
-    public boolean isElsewhere() {
+    public boolean rejectIfNotOwned() {
         return body.equals(ELSEWHERE);
     }
 

@@ -26,5 +26,5 @@ public interface CommandContext {
     boolean owns(int slot);
 
     /** Who notes what commands do; null: nobody. */
-    @Nullable Witness witness();
+    @Nullable ChangeRecorder recorder();
 }

@@ -1,8 +1,8 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.Loans;
 import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.node.engine.shared.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -18,7 +18,7 @@ public final class CommandSlots {
     public static final int HERE = -1;
 
     /** Where BALSA LEND says what it wants; the number of watched keys follows. */
-    public static final int LOAN_KIND_AT = 6;
+    public static final int PREPARE_KIND_AT = 6;
     private static final int SLOT_SHIFT = 33;
 
     private CommandSlots() {}
@@ -50,23 +50,23 @@ public final class CommandSlots {
     }
 
     /** {@link #HERE}, or a slot that is lent and has keys of the command. */
-    public static int lent(CommandTable commands, Args args, Loans loans) {
-        if (loans.isEmpty()) {
+    public static int lockedSlot(CommandTable commands, Args args, TransactionTable transactions) {
+        if (transactions.isEmpty()) {
             return HERE;
         }
-        Lent first = new Lent(loans);
+        LockedSlotFinder first = new LockedSlotFinder(transactions);
         find(commands, args, first);
         return first.slot;
     }
 
     /**
-     * As {@link #missing} and {@link #lent}, for a command of an entry.
+     * As {@link #missing} and {@link #lockedSlot}, for a command of an entry.
      *
      * @param version of the slots that the leader has looked at
      */
     public static int barred(CommandTable commands, Args args, Keyspace keyspace, int version) {
         int slot = version == keyspace.slots().version() ? HERE : missing(commands, args, keyspace.slots());
-        return slot == HERE ? lent(commands, args, keyspace.loans()) : slot;
+        return slot == HERE ? lockedSlot(commands, args, keyspace.transactions()) : slot;
     }
 
     /** Tells all slots that a command needs. */
@@ -77,9 +77,9 @@ public final class CommandSlots {
         }
         switch (command.spec().name()) {
             case "balsa|watch" -> ofKeys(args, 2, to);
-            case "balsa|full", "balsa|xfrom" -> find(commands, Settlement.tail(args, 2), to);
-            case "balsa|lend" -> ofLoan(args, to);
-            case "balsa|settle", "balsa|settlefree" -> ofSettlement(commands, args, to);
+            case "balsa|full", "balsa|xfrom" -> find(commands, CommitRequest.tail(args, 2), to);
+            case "balsa|lend" -> ofPrepare(args, to);
+            case "balsa|settle", "balsa|settlefree" -> ofCommit(commands, args, to);
             case "balsa|slots" -> ofFence(args, to);
             case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
                     : (int) (Scan.cursor(args, 1) >>> SLOT_SHIFT) & (Slots.COUNT - 1));
@@ -133,36 +133,36 @@ public final class CommandSlots {
 
     // -- keys on loan ---------------------------------------------------------------------------------------------
 
-    private static void ofLoan(Args args, Sink to) {
-        int from = keysOfLoan(args);
+    private static void ofPrepare(Args args, Sink to) {
+        int from = firstPreparedKey(args);
         if (from > 0) {
             ofKeys(args, from, to);
-            if (args.is(LOAN_KIND_AT, "ALL")) {
+            if (args.is(PREPARE_KIND_AT, "ALL")) {
                 to.emptied();
             }
         }
     }
 
     /** Where the keys of BALSA LEND begin that are to be lent; 0: it is malformed. */
-    public static int keysOfLoan(Args args) {
-        long watched = args.count() > LOAN_KIND_AT + 1 ? args.number(LOAN_KIND_AT + 1) : -1;
-        long from = LOAN_KIND_AT + 2 + watched * 3;
+    public static int firstPreparedKey(Args args) {
+        long watched = args.count() > PREPARE_KIND_AT + 1 ? args.number(PREPARE_KIND_AT + 1) : -1;
+        long from = PREPARE_KIND_AT + 2 + watched * 3;
         return watched < 0 || watched > args.count() || from > args.count() ? 0 : (int) from;
     }
 
     /** Those of the command inside that this group holds itself. */
-    private static void ofSettlement(CommandTable commands, Args args, Sink to) {
-        Settlement settlement;
+    private static void ofCommit(CommandTable commands, Args args, Sink to) {
+        CommitRequest commitRequest;
         try {
-            settlement = Settlement.of(args, Integer.MAX_VALUE);
+            commitRequest = CommitRequest.of(args, Integer.MAX_VALUE);
         } catch (IllegalArgumentException malformed) {
             return;
         }
-        BitSet guests = settlement.slots();
-        find(commands, settlement.command(), new Sink() {
+        BitSet remoteKeys = commitRequest.slots();
+        find(commands, commitRequest.command(), new Sink() {
             @Override
             public void slot(int slot) {
-                if (!guests.get(slot)) {
+                if (!remoteKeys.get(slot)) {
                     to.slot(slot);
                 }
             }
@@ -186,7 +186,7 @@ public final class CommandSlots {
 
     private static void ofFence(Args args, Sink to) {
         if (args.count() > 2 && args.is(2, "OWN")) {
-            to.unlent(Loans.WHOLE);
+            to.unlent(TransactionTable.WHOLE);
         } else if (args.count() == 6 && args.is(2, "FENCE")) {
             try {
                 Slots.parse(args.text(5)).stream().forEach(to::unlent);
@@ -213,7 +213,7 @@ public final class CommandSlots {
         /** What is on its way keeps its keys until it is known whose they are. */
         @Override
         public void emptied() {
-            SlotStates.@Nullable Departure leaving = slots.departure();
+            SlotStates.@Nullable Outgoing leaving = slots.outgoing();
             slot = slot != HERE || leaving == null ? slot : leaving.slots().nextSetBit(0);
         }
 
@@ -225,17 +225,17 @@ public final class CommandSlots {
         }
     }
 
-    private static final class Lent implements Sink {
-        private final Loans loans;
+    private static final class LockedSlotFinder implements Sink {
+        private final TransactionTable transactions;
         private int slot = HERE;
 
-        Lent(Loans loans) {
-            this.loans = loans;
+        LockedSlotFinder(TransactionTable transactions) {
+            this.transactions = transactions;
         }
 
         @Override
         public void slot(int needed) {
-            slot = slot != HERE || !loans.isLent(needed) ? slot : needed;
+            slot = slot != HERE || !transactions.isLocked(needed) ? slot : needed;
         }
 
         @Override
@@ -245,7 +245,7 @@ public final class CommandSlots {
 
         @Override
         public void emptied() {
-            slot = slot != HERE ? slot : loans.anyLent();
+            slot = slot != HERE ? slot : transactions.anyLockedSlot();
         }
 
         @Override

@@ -49,7 +49,7 @@ public final class ElementScan {
             scan.end(0);
             return null;
         }
-        return !call.refusesType(scan.ref, type) && scan.readsOptions(type) ? scan : null;
+        return !call.replyIfWrongType(scan.ref, type) && scan.readsOptions(type) ? scan : null;
     }
 
     /** Reads the options from argument 3 on, or replies the error of Redis and answers false. */

@@ -48,7 +48,7 @@ public final class ElementSlices implements SlicedReply.Slices {
 
     private void reply(RespWriter reply, int element) {
         if (hash != null && hash.timed() > 0) {
-            long deadline = hash.deadline(element);
+            long deadline = hash.expireAt(element);
             if (deadline != 0 && deadline <= nowMillis) {
                 return;
             }

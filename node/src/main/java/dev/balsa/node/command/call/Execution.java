@@ -50,7 +50,7 @@ public final class Execution {
             fail(called.name, called, call, from);
         } catch (RuntimeException bug) {
             passIfClosed(call.keyspace(), bug);
-            Mending.mend(command, call, changes);
+            FailedCommandRepair.repair(command, call, changes);
             fail(command.spec().name(), bug, call, from);
         }
     }
@@ -71,7 +71,7 @@ public final class Execution {
             throw own;
         } catch (RuntimeException bug) {
             passIfClosed(call.keyspace(), bug);
-            Mending.mend(command, call, changes);
+            FailedCommandRepair.repair(command, call, changes);
             throw new CalledCommandFailed(command.spec().name(), bug);
         }
     }
@@ -81,7 +81,7 @@ public final class Execution {
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
             // Who keeps a copy of what it has changed hears of it all the same.
-            noted.settle();
+            noted.endCommand();
             noted.clear();
         }
         call.waitsNot();

@@ -25,7 +25,7 @@ public final class ExpireTime {
         }
 
         /** Whether it is a moment, not a distance from now. */
-        public boolean isMoment() {
+        public boolean isAbsolute() {
             return !fromNow;
         }
     }

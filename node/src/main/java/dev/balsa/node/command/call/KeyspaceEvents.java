@@ -52,17 +52,17 @@ public final class KeyspaceEvents {
     }
 
     /** Announces what the command has done, if anybody wants to know. */
-    static void tell(Call call, Command command) {
+    static void publish(Call call, Command command) {
         KeyChanges recorded = call.keyspace().changes();
         if (recorded == null) {
             return;
         }
-        recorded.settle();
+        recorded.endCommand();
         try {
             if (recorded.named() && !recorded.isEmpty()) {
                 // Looking is no event.
                 call.keyspace().changes(null);
-                tell(call, command, recorded);
+                publish(call, command, recorded);
             }
         } catch (RuntimeException bug) {
             // Of all replicas only this one tells: the command has run, and its reply stays what it is elsewhere.
@@ -72,7 +72,7 @@ public final class KeyspaceEvents {
         call.keyspace().changes(recorded);
     }
 
-    private static void tell(Call call, Command command, KeyChanges recorded) {
+    private static void publish(Call call, Command command, KeyChanges recorded) {
         if (recorded.sink().missesWanted() && !command.events().equals(SILENT)) {
             misses(call, command.spec(), recorded);
         }

@@ -1,11 +1,11 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.value.Chance;
+import dev.balsa.node.engine.value.SplitMix64;
 
 /**
  * What HRANDFIELD, SRANDMEMBER and ZRANDMEMBER have in common: their count, and choosing some of many without
  * repetition. There are two ways. Who walks over all elements takes each with the chance that makes all choices
- * equally likely ({@link #takes}; Knuth, The Art of Computer Programming 3.4.2, algorithm S): right when many are
+ * equally likely ({@link #selectsNext}; Knuth, The Art of Computer Programming 3.4.2, algorithm S): right when many are
  * wanted. Who picks one after the other drops what was picked before ({@link #isNew}).
  */
 public final class RandomPick {
@@ -15,14 +15,14 @@ public final class RandomPick {
     /** From one wanted of so many on it is cheaper to pick than to walk. */
     private static final int WALK_BELOW = 4;
 
-    private final Chance chance;
+    private final SplitMix64 random;
     private long left;
     private long wanted;
     private int[] picked = new int[0];
 
     /** @param wanted of {@code size} elements, at most as many */
     public RandomPick(long seed, long size, long wanted) {
-        chance = new Chance(seed);
+        random = new SplitMix64(seed);
         left = size;
         this.wanted = wanted;
     }
@@ -52,8 +52,8 @@ public final class RandomPick {
     }
 
     /** Whether the next element of the walk is among the chosen. */
-    public boolean takes() {
-        boolean takes = wanted > 0 && chance.below(left) < wanted;
+    public boolean selectsNext() {
+        boolean takes = wanted > 0 && random.below(left) < wanted;
         left--;
         wanted -= takes ? 1 : 0;
         return takes;
@@ -61,7 +61,7 @@ public final class RandomPick {
 
     /** The seed of the next pick. */
     public long nextSeed() {
-        return chance.next();
+        return random.next();
     }
 
     /** Whether a pick (known by a number other than 0) is the first of its kind. */

@@ -57,20 +57,20 @@ public final class ReadyKeys {
         if (!waiters.isEmpty()) {
             waiters.endDue(keyspace.logMillis());
         }
-        tellEnded();
+        replyToEnded();
     }
 
     /** A command has run. */
     public void serve(long seed) {
         if (!waiters.isEmpty()) {
-            waiters.settle(keyspace);
+            waiters.markReady(keyspace);
             for (Waiters.Key key = waiters.nextReady(); key != null; key = waiters.nextReady()) {
                 for (Topic topic : waiters.topics(key)) {
                     serve(key, topic, seed);
                 }
             }
         }
-        tellEnded();
+        replyToEnded();
     }
 
     private void serve(Waiters.Key key, Topic topic, long seed) {
@@ -94,9 +94,9 @@ public final class ReadyKeys {
         byte[] text = waiter.command();
         boolean decoded = RespArrays.decode(text, 0, text.length, args) == text.length;
         Command command = decoded ? call.context().commands().find(args) : null;
-        if (CommandSlots.lent(call.context().commands(), args, keyspace.loans()) != CommandSlots.HERE) {
+        if (CommandSlots.lockedSlot(call.context().commands(), args, keyspace.transactions()) != CommandSlots.HERE) {
             // It is looked at again when what it needs is back.
-            keyspace.loans().passOver(waiters.equals(keyspace.waiters()));
+            keyspace.transactions().passOver(waiters.equals(keyspace.waiters()));
             return false;
         }
         reply.reset();
@@ -108,18 +108,18 @@ public final class ReadyKeys {
         } else {
             Execution.run(command, call);
         }
-        if (call.wish() != null) {
+        if (call.blockRequest() != null) {
             waiters.forgetTouched();
             return false;
         }
         waiters.remove(waiter);
-        waiters.settle(keyspace);
+        waiters.markReady(keyspace);
         listener.served(waiter, args, reply);
         return true;
     }
 
     /** Answers those who were told to wait no longer. */
-    public void tellEnded() {
+    public void replyToEnded() {
         for (@Nullable Ended ended = waiters.nextEnded(); ended != null; ended = waiters.nextEnded()) {
             reply.reset();
             reply.protocol(listener.protocol(ended.waiter().id()));

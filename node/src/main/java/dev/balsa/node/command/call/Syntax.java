@@ -42,7 +42,7 @@ public final class Syntax {
     /** Items up to a bar, a closing bracket or the end. */
     private List<Argument> sequence() {
         List<Argument> items = new ArrayList<>();
-        while (!looksAt("|") && !looksAt(")") && !looksAt("]") && at < text.length()) {
+        while (!startsWith("|") && !startsWith(")") && !startsWith("]") && at < text.length()) {
             items.add(item());
         }
         return items;
@@ -50,12 +50,12 @@ public final class Syntax {
 
     private Argument item() {
         Argument item;
-        if (takes("[")) {
+        if (tryConsume("[")) {
             Argument inner = item();
-            if (!takes("]")) {
+            if (!tryConsume("]")) {
                 throw wrong("]");
             }
-            boolean repeated = takes("...");
+            boolean repeated = tryConsume("...");
             item = new Argument(inner.name(), inner.type(), inner.keySpec(), inner.token(), inner.since(), true,
                     inner.multiple() || repeated, repeated, inner.arguments());
         } else {
@@ -91,8 +91,9 @@ public final class Syntax {
     /** Whether a token belongs to what follows: a word with a small letter, which may name a group. */
     private boolean followedByArgument() {
         int start = at;
-        boolean more = text.charAt(at) == ' ' && !looksAt("[") && !looksAt("|") && !looksAt(")") && !looksAt("]")
-                && !looksAt("(") && at < text.length();
+        boolean more = text.charAt(at) == ' ' && !startsWith("[") && !startsWith("|") && !startsWith(")")
+                && !startsWith("]")
+                && !startsWith("(") && at < text.length();
         String next = more ? word() : "";
         at = start;
         int equals = next.indexOf('=');
@@ -100,14 +101,14 @@ public final class Syntax {
     }
 
     private Argument group(String name) {
-        if (!takes("(")) {
+        if (!tryConsume("(")) {
             throw wrong("(");
         }
         List<List<Argument>> choices = new ArrayList<>(List.of(sequence()));
-        while (takes("|")) {
+        while (tryConsume("|")) {
             choices.add(sequence());
         }
-        if (!takes(")")) {
+        if (!tryConsume(")")) {
             throw wrong(")");
         }
         boolean oneof = choices.size() > 1;
@@ -174,12 +175,12 @@ public final class Syntax {
         return word.chars().anyMatch(Character::isLowerCase);
     }
 
-    private boolean looksAt(String sign) {
+    private boolean startsWith(String sign) {
         skipBlanks();
         return text.startsWith(sign, at);
     }
 
-    private boolean takes(String sign) {
+    private boolean tryConsume(String sign) {
         skipBlanks();
         return takesHere(sign);
     }

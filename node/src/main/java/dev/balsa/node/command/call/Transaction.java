@@ -118,7 +118,7 @@ public final class Transaction {
      */
     public static @Nullable Command find(CommandTable commands, Args args, boolean reads) {
         Command command = commands.find(args);
-        if (command == null || command.isElsewhere() || !command.spec().accepts(args.count())) {
+        if (command == null || command.rejectIfNotOwned() || !command.spec().accepts(args.count())) {
             return null;
         }
         boolean inside = command.spec().name().startsWith("balsa|") && !command.spec().name().startsWith("balsa|as");

@@ -136,7 +136,7 @@ public final class HashCommands {
         boolean free = !finds(hashes, call.args(), 2);
         if (free) {
             put(hashes, call.args(), 2);
-        } else if (hashes.deadline() != 0) {
+        } else if (hashes.expireAt() != 0) {
             // A later replay in Redis would find the field expired, and set it.
             call.rewrite().replaceCommand();
         }
@@ -148,7 +148,7 @@ public final class HashCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (!call.refusesType(ref, ValueType.HASH)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
             replyField(call, ref, 2);
         }
     }
@@ -156,7 +156,7 @@ public final class HashCommands {
     // HMGET key field [field ...]
     private static void hmget(Call call) {
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.HASH)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return;
         }
         int count = call.args().count();
@@ -185,7 +185,7 @@ public final class HashCommands {
         RespWriter reply = call.reply();
         if (ref == MISSING) {
             reply.map(0);
-        } else if (!call.refusesType(ref, ValueType.HASH)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
             Hashes hashes = call.db().hashes();
             reply.map(hashes.size(ref));
             replyAll(call, ref, true, true);
@@ -197,7 +197,7 @@ public final class HashCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
-        } else if (!call.refusesType(ref, ValueType.HASH)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
             Hashes hashes = call.db().hashes();
             call.reply().array(hashes.size(ref));
             replyAll(call, ref, fields, values);
@@ -266,7 +266,7 @@ public final class HashCommands {
         long value = 0;
         long expiry = 0;
         if (finds(hashes, call.args(), 2)) {
-            expiry = hashes.deadline();
+            expiry = hashes.expireAt();
             StringView old = hashes.value();
             if (!old.isInteger()) {
                 call.reply().error(HASH_NOT_AN_INTEGER);
@@ -307,7 +307,7 @@ public final class HashCommands {
         LongDouble value = LongDouble.ZERO;
         long expiry = 0;
         if (finds(hashes, args, 2)) {
-            expiry = hashes.deadline();
+            expiry = hashes.expireAt();
             byte[] old = hashes.value().copy();
             value = LongDouble.parse(old, 0, old.length);
         }
@@ -343,7 +343,7 @@ public final class HashCommands {
             int ref = call.find(1);
             if (ref == MISSING) {
                 call.reply().nil();
-            } else if (!call.refusesType(ref, ValueType.HASH)) {
+            } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
                 Hashes hashes = call.db().hashes();
                 hashes.random(ref, call.seed());
                 Strings.reply(call.reply(), hashes.field());
@@ -366,7 +366,7 @@ public final class HashCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
-        } else if (!call.refusesType(ref, ValueType.HASH)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.HASH)) {
             replyRandom(call, ref, count, withValues);
         }
     }
@@ -390,7 +390,7 @@ public final class HashCommands {
         };
         if (count >= 0 && pick.walks()) {
             hashes.forEach(ref, (field, value) -> {
-                if (pick.takes()) {
+                if (pick.selectsNext()) {
                     visitor.visit(field, value);
                 }
             });
@@ -427,7 +427,7 @@ public final class HashCommands {
     /** The hash that argument 1 names, there or not, ready to be changed; null after replying an error. */
     static @Nullable Hashes open(Call call) {
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.HASH)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return null;
         }
         Hashes hashes = call.db().hashes();

@@ -50,19 +50,19 @@ public final class HashExpireCommands {
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Sets the millisecond at which fields of a hash die."),
-            read("httl", -5, call -> replyDeadlines(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
+            read("httl", -5, call -> replyExpiries(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the time to live of fields of a hash in seconds."),
-            read("hpttl", -5, call -> replyDeadlines(call, false, true), FAST).of("hash").key("RO ACCESS", 1)
+            read("hpttl", -5, call -> replyExpiries(call, false, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields",
                             "Replies with the time to live of fields of a hash in milliseconds."),
-            read("hexpiretime", -5, call -> replyDeadlines(call, true, false), FAST).of("hash").key("RO ACCESS", 1)
+            read("hexpiretime", -5, call -> replyExpiries(call, true, false), FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the second at which fields of a hash die."),
-            read("hpexpiretime", -5, call -> replyDeadlines(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
+            read("hpexpiretime", -5, call -> replyExpiries(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields", "Replies with the millisecond at which fields of a hash die."),
             write("hpersist", -5, HashExpireCommands::hpersist, FAST).of("hash").event("hpersist")
@@ -97,7 +97,7 @@ public final class HashExpireCommands {
     private static final int CHANGED = 1;
     private static final int DELETED = 2;
 
-    /** What {@link #readDeadline} answers after it has replied an error. */
+    /** What {@link #readExpiry} answers after it has replied an error. */
     private static final long INVALID = -1;
 
     private HashExpireCommands() {}
@@ -109,7 +109,7 @@ public final class HashExpireCommands {
         if (hashes == null) {
             return;
         }
-        long deadline = readDeadline(call, 2, unit, name);
+        long deadline = readExpiry(call, 2, unit, name);
         if (deadline == INVALID) {
             return;
         }
@@ -136,10 +136,10 @@ public final class HashExpireCommands {
         if (!HashCommands.finds(hashes, args, i)) {
             return NO_FIELD;
         }
-        if (conditionAt > 0 && !holds(args, conditionAt, hashes.deadline(), deadline)) {
+        if (conditionAt > 0 && !holds(args, conditionAt, hashes.expireAt(), deadline)) {
             return NOT_MET;
         }
-        return setDeadline(call, hashes, i, deadline) ? CHANGED : DELETED;
+        return setExpiry(call, hashes, i, deadline) ? CHANGED : DELETED;
     }
 
     /** Whether the condition in an argument holds; without a deadline a field lives for ever. */
@@ -154,21 +154,21 @@ public final class HashExpireCommands {
     }
 
     /** Sets the deadline of a field that is there; false if that has passed, so that the field is removed. */
-    private static boolean setDeadline(Call call, Hashes hashes, int i, long deadline) {
+    private static boolean setExpiry(Call call, Hashes hashes, int i, long deadline) {
         Args args = call.args();
         if (call.isPast(deadline)) {
             hashes.remove(args.array(), args.offset(i), args.length(i));
             return false;
         }
-        hashes.setDeadline(args.array(), args.offset(i), args.length(i), deadline);
+        hashes.setExpiry(args.array(), args.offset(i), args.length(i), deadline);
         return true;
     }
 
     // HTTL, HPTTL, HEXPIRETIME or HPEXPIRETIME key FIELDS numfields field [field ...]
-    private static void replyDeadlines(Call call, boolean inSeconds, boolean fromNow) {
+    private static void replyExpiries(Call call, boolean inSeconds, boolean fromNow) {
         Args args = call.args();
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.HASH)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
             return;
         }
         int first = readFields(call, 2, FIELDS_NOT_POSITIVE);
@@ -180,10 +180,10 @@ public final class HashExpireCommands {
         for (int i = first; i < args.count(); i++) {
             if (ref == MISSING || !hashes.find(ref, args.array(), args.offset(i), args.length(i))) {
                 call.reply().integer(NO_FIELD);
-            } else if (hashes.deadline() == 0) {
+            } else if (hashes.expireAt() == 0) {
                 call.reply().integer(NO_DEADLINE);
             } else {
-                long millis = hashes.deadline() - (fromNow ? call.nowMillis() : 0);
+                long millis = hashes.expireAt() - (fromNow ? call.nowMillis() : 0);
                 call.reply().integer(inSeconds ? (millis + 999) / 1000 : millis);
             }
         }
@@ -195,10 +195,10 @@ public final class HashExpireCommands {
         eachField(call, (hashes, i) -> {
             if (!HashCommands.finds(hashes, args, i)) {
                 call.reply().integer(NO_FIELD);
-            } else if (hashes.deadline() == 0) {
+            } else if (hashes.expireAt() == 0) {
                 call.reply().integer(NO_DEADLINE);
             } else {
-                hashes.setDeadline(args.array(), args.offset(i), args.length(i), 0);
+                hashes.setExpiry(args.array(), args.offset(i), args.length(i), 0);
                 call.reply().integer(CHANGED);
             }
         });
@@ -232,9 +232,9 @@ public final class HashExpireCommands {
                 continue;
             }
             if (options.deadlineMillis() != 0) {
-                setDeadline(call, hashes, i, options.deadlineMillis());
-            } else if (options.persist() && hashes.deadline() != 0) {
-                hashes.setDeadline(args.array(), args.offset(i), args.length(i), 0);
+                setExpiry(call, hashes, i, options.deadlineMillis());
+            } else if (options.persist() && hashes.expireAt() != 0) {
+                hashes.setExpiry(args.array(), args.offset(i), args.length(i), 0);
             }
         }
     }
@@ -273,7 +273,7 @@ public final class HashExpireCommands {
                 HashCommands.put(hashes, args, i);
             }
             if (options.deadlineMillis() != 0) {
-                setDeadline(call, hashes, i, options.deadlineMillis());
+                setExpiry(call, hashes, i, options.deadlineMillis());
             }
         }
         call.reply().integer(1);
@@ -346,7 +346,7 @@ public final class HashExpireCommands {
      * Reads argument {@code i} as milliseconds since 1970, past or not, or replies the error of Redis and answers
      * {@link #INVALID}.
      */
-    static long readDeadline(Call call, int i, Unit unit, String name) {
+    static long readExpiry(Call call, int i, Unit unit, String name) {
         if (!call.readsInteger(i)) {
             return INVALID;
         }
@@ -355,7 +355,7 @@ public final class HashExpireCommands {
             call.reply().error(NEGATIVE_EXPIRE_TIME);
             return INVALID;
         }
-        long now = unit.isMoment() ? 0 : call.nowMillis();
+        long now = unit.isAbsolute() ? 0 : call.nowMillis();
         long most = unit.isInSeconds() ? DEADLINE_MAX_MILLIS / 1000 : DEADLINE_MAX_MILLIS;
         if (time > most && unit == Unit.MILLIS_AT && call.isReplay() && call.isLevel3()) {
             // Valkey accepts times beyond the year 4199.

@@ -51,7 +51,7 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
                 }
                 keeps = unit == null;
                 deadline = unit == null ? 0 : i + 1 == args.count() ? missingTime(call)
-                        : HashExpireCommands.readDeadline(call, ++i, unit, sets ? "hsetex" : "hgetex");
+                        : HashExpireCommands.readExpiry(call, ++i, unit, sets ? "hsetex" : "hgetex");
                 if (deadline < 0) {
                     return null;
                 }

@@ -34,19 +34,19 @@ public final class ExpireCommands {
                     .export(Export.TIMED).key("RW UPDATE", 1)
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)^7.0.0]")
                     .doc("2.6.0", "O(1)", "Sets the moment a key dies, in milliseconds since 1970."),
-            read("ttl", 2, call -> replyDeadline(call, call.nowMillis(), true), FAST).of("generic").key("RO ACCESS", 1)
+            read("ttl", 2, call -> replyExpiry(call, call.nowMillis(), true), FAST).of("generic").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Replies with the time to live of a key in seconds."),
-            read("pttl", 2, call -> replyDeadline(call, call.nowMillis(), false), FAST).of("generic")
+            read("pttl", 2, call -> replyExpiry(call, call.nowMillis(), false), FAST).of("generic")
                     .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
                     .doc("2.6.0", "O(1)", "Replies with the time to live of a key in milliseconds."),
-            read("expiretime", 2, call -> replyDeadline(call, 0, true), FAST).of("generic").key("RO ACCESS", 1)
+            read("expiretime", 2, call -> replyExpiry(call, 0, true), FAST).of("generic").key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("7.0.0", "O(1)", "Replies with the moment a key dies, in seconds since 1970."),
-            read("pexpiretime", 2, call -> replyDeadline(call, 0, false), FAST).of("generic").key("RO ACCESS", 1)
+            read("pexpiretime", 2, call -> replyExpiry(call, 0, false), FAST).of("generic").key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("7.0.0", "O(1)", "Replies with the moment a key dies, in milliseconds since 1970."),
             write("persist", 2, ExpireCommands::persist, FAST).of("generic").eventOrDel("persist")
@@ -81,26 +81,26 @@ public final class ExpireCommands {
         }
         long deadline = time + base;
         int ref = call.find(1);
-        if (ref == MISSING || !holds(conditions, call.db().deadlineMillis(ref), deadline)) {
+        if (ref == MISSING || !holds(conditions, call.db().expireAtMillis(ref), deadline)) {
             call.reply().integer(0);
             return;
         }
         if (call.isPast(deadline)) {
             call.remove(1);
         } else {
-            setDeadline(call, deadline);
+            setExpiry(call, deadline);
         }
         call.reply().integer(1);
     }
 
     // TTL, PTTL, EXPIRETIME or PEXPIRETIME key: -1 without a deadline, -2 without a key; seconds are rounded
-    private static void replyDeadline(Call call, long base, boolean inSeconds) {
+    private static void replyExpiry(Call call, long base, boolean inSeconds) {
         int ref = call.peek(1);
         if (ref == MISSING) {
             call.reply().integer(-2);
             return;
         }
-        long deadline = call.db().deadlineMillis(ref);
+        long deadline = call.db().expireAtMillis(ref);
         if (deadline == 0) {
             call.reply().integer(-1);
             return;
@@ -113,9 +113,9 @@ public final class ExpireCommands {
     // PERSIST key
     private static void persist(Call call) {
         int ref = call.find(1);
-        boolean had = ref != MISSING && call.db().deadlineMillis(ref) != 0;
+        boolean had = ref != MISSING && call.db().expireAtMillis(ref) != 0;
         if (had) {
-            setDeadline(call, 0);
+            setExpiry(call, 0);
         }
         call.reply().integer(had ? 1 : 0);
     }
@@ -158,8 +158,8 @@ public final class ExpireCommands {
                 && ((conditions & LT) == 0 || none || next < current);
     }
 
-    private static void setDeadline(Call call, long deadlineMillis) {
+    private static void setExpiry(Call call, long deadlineMillis) {
         Args args = call.args();
-        call.db().setDeadline(args.array(), args.offset(1), args.length(1), deadlineMillis);
+        call.db().setExpiry(args.array(), args.offset(1), args.length(1), deadlineMillis);
     }
 }

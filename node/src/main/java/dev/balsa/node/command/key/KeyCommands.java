@@ -24,7 +24,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.KeyspaceEvents;
-import dev.balsa.node.command.call.LentKeys;
+import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.engine.Database;
@@ -203,7 +203,7 @@ public final class KeyCommands {
             call.reply().error(NO_SUCH_KEY);
             return;
         }
-        if (LentKeys.refusesRename(call, ref)) {
+        if (RemoteKeyRules.refusesRename(call, ref)) {
             return;
         }
         if (!call.args().same(1, 2)) {
@@ -220,7 +220,7 @@ public final class KeyCommands {
             return;
         }
         boolean free = !call.args().same(1, 2) && call.peek(2) == MISSING;
-        if (free && LentKeys.refusesRename(call, ref)) {
+        if (free && RemoteKeyRules.refusesRename(call, ref)) {
             return;
         }
         if (free) {

@@ -5,7 +5,7 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
-import dev.balsa.node.command.call.LentKeys;
+import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.SortedSets;
@@ -100,7 +100,8 @@ final class Sort {
                 }
             }
         }
-        if (call.keyspace().loans().guests().areHere() && (leadsAway(by) || gets.stream().anyMatch(this::leadsAway))) {
+        if (call.keyspace().transactions().remoteKeys().areHere()
+                && (leadsAway(by) || gets.stream().anyMatch(this::leadsAway))) {
             call.reply().error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
                     + " give the pattern the hash tag of the sorted key");
             return;
@@ -128,7 +129,7 @@ final class Sort {
     private boolean leadsAway(@Nullable SortPattern pattern) {
         for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
             byte[] key = pattern.key(element(i));
-            if (!LentKeys.isHere(call.keyspace(), call.context(), key, 0, key.length)) {
+            if (!RemoteKeyRules.isHere(call.keyspace(), call.context(), key, 0, key.length)) {
                 return true;
             }
         }

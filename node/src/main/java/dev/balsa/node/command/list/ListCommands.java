@@ -99,7 +99,7 @@ public final class ListCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
-        } else if (!call.refusesType(ref, ValueType.LIST)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.LIST)) {
             Lists list = call.list(1, ref);
             long size = list.size();
             long first = Math.max(0, start < 0 ? start + size : start);
@@ -119,7 +119,7 @@ public final class ListCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (!call.refusesType(ref, ValueType.LIST) && call.readsInteger(2)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.LIST) && call.readsInteger(2)) {
             Lists list = call.list(1, ref);
             long index = index(call.number(), list.size());
             if (index < 0) {
@@ -135,7 +135,7 @@ public final class ListCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().error(NO_SUCH_KEY);
-        } else if (!call.refusesType(ref, ValueType.LIST) && call.readsInteger(2)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.LIST) && call.readsInteger(2)) {
             Args args = call.args();
             Lists list = call.list(1, ref);
             // Redis cuts the index to 32 bits, and a replay must do what the source did.
@@ -200,7 +200,7 @@ public final class ListCommands {
         long start = call.start();
         long stop = call.number();
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.LIST)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.LIST)) {
             return;
         }
         if (ref != MISSING) {
@@ -233,7 +233,7 @@ public final class ListCommands {
             } else {
                 call.reply().array(0);
             }
-        } else if (!call.refusesType(ref, ValueType.LIST)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.LIST)) {
             positions(call, call.list(1, ref), options);
         }
     }
@@ -318,7 +318,7 @@ public final class ListCommands {
             call.reply().integer(0);
             return;
         }
-        if (ref != MISSING && call.refusesType(ref, ValueType.LIST)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.LIST)) {
             return;
         }
         Args args = call.args();
@@ -354,7 +354,7 @@ public final class ListCommands {
             } else {
                 call.reply().nil();
             }
-        } else if (!call.refusesType(ref, ValueType.LIST)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.LIST)) {
             Lists list = call.list(1, ref);
             if (several) {
                 pop(call, list, first, count);

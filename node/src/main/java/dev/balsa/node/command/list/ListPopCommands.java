@@ -110,11 +110,11 @@ public final class ListPopCommands {
             call.reply().nil();
             return;
         }
-        if (call.refusesType(source, ValueType.LIST)) {
+        if (call.replyIfWrongType(source, ValueType.LIST)) {
             return;
         }
         int destination = call.find(2);
-        if (destination != MISSING && call.refusesType(destination, ValueType.LIST)) {
+        if (destination != MISSING && call.replyIfWrongType(destination, ValueType.LIST)) {
             return;
         }
         Lists list = call.list(1, source);
@@ -170,7 +170,7 @@ public final class ListPopCommands {
             if (ref == MISSING) {
                 continue;
             }
-            if (!call.refusesType(ref, ValueType.LIST)) {
+            if (!call.replyIfWrongType(ref, ValueType.LIST)) {
                 call.reply().array(2);
                 call.reply().bulk(call.args(), i);
                 ListCommands.popOne(call, call.list(i, ref), first);
@@ -218,7 +218,7 @@ public final class ListPopCommands {
             if (ref == MISSING) {
                 continue;
             }
-            if (!call.refusesType(ref, ValueType.LIST)) {
+            if (!call.replyIfWrongType(ref, ValueType.LIST)) {
                 call.reply().array(2);
                 call.reply().bulk(args, i);
                 ListCommands.pop(call, call.list(i, ref), end == LEFT, count);

@@ -3,7 +3,7 @@ package dev.balsa.node.command.script;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
-import dev.balsa.node.command.call.LentKeys;
+import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
@@ -88,7 +88,7 @@ final class ScriptCall {
         boolean tests = as72
                 && (command.spec().name().equals("debug|protocol") || command.spec().name().equals("debug|sleep"));
         if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || command.spec().name().startsWith("balsa|")
-                || command.isElsewhere() && !isServed(command) && !(as72 && asksNode(command))
+                || command.rejectIfNotOwned() && !isServed(command) && !(as72 && asksNode(command))
                 || !as72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";
         }
@@ -125,7 +125,8 @@ final class ScriptCall {
         }
         boolean[] elsewhere = new boolean[1];
         int keys = SpecTable.keys(command.spec(), args, at -> elsewhere[0] |=
-                !LentKeys.isHere(run.keyspace(), run.scripting(), args.array(), args.offset(at), args.length(at)));
+                !RemoteKeyRules.isHere(run.keyspace(), run.scripting(), args.array(), args.offset(at),
+                        args.length(at)));
         return keys > 0 && elsewhere[0];
     }
 
@@ -192,7 +193,7 @@ final class ScriptCall {
                 reply.bulk(call.nowMillis() % 1000 * 1000);
             }
             case "select" -> select(run, call);
-            case "wait" -> waitForNobody(call);
+            case "wait" -> replyWithoutWaiting(call);
             case "publish", "spublish" -> {
                 // Who listens differs from node to node, so nothing that a script could do may depend on it.
                 run.scripting().surroundings().publish(command.word().equals("SPUBLISH"), args.copy(1), args.copy(2));
@@ -203,7 +204,7 @@ final class ScriptCall {
     }
 
     /** What the script has written by now is with nobody else: it goes on its way when all of it has run. */
-    private static void waitForNobody(Call call) {
+    private static void replyWithoutWaiting(Call call) {
         if (call.readsInteger(1) && call.readsInteger(2, "ERR timeout is not an integer or out of range")) {
             if (call.number() < 0) {
                 call.reply().error(CommandError.TIMEOUT_NEGATIVE);

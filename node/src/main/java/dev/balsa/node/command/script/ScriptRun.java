@@ -133,10 +133,10 @@ final class ScriptRun implements RunningScript {
             Object[] results = work.run(x);
             Object result = Arguments.value(results, 1);
             new LuaReply(call.reply(), reply.protocol(), most.memoryBytes(), x).write(result);
-            tellKnownError(result, from);
+            replyKnownError(result, from);
         } catch (LuaError e) {
             call.reply().error(line(e));
-            tellKnownError(e.value(), from);
+            replyKnownError(e.value(), from);
         } catch (LimitExceeded e) {
             call.reply().truncate(from);
             call.reply().error("ERR " + e.getMessage() + " script: " + name);
@@ -151,7 +151,7 @@ final class ScriptRun implements RunningScript {
         }
     }
 
-    private void tellKnownError(Object value, int from) {
+    private void replyKnownError(Object value, int from) {
         if (ReplyValues.isOfCommand(value)) {
             scripting().surroundings().repliesKnownError(call.reply(), from);
         }
@@ -237,11 +237,11 @@ final class ScriptRun implements RunningScript {
         if (!wrote && command.spec().isWrite()) {
             scripting().surroundings().willWrite(this);
         }
-        if (command.isElsewhere()) {
+        if (command.rejectIfNotOwned()) {
             ScriptCall.elsewhere(this, command, on, calls);
         } else {
             Execution.runForScript(command, on);
-            call.keyspace().settleReady();
+            call.keyspace().markReadyKeys();
         }
         scripting().surroundings().called(command, database, args, reply);
         if (command.spec().isWrite()) {

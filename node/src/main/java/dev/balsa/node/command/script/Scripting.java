@@ -1,10 +1,10 @@
 package dev.balsa.node.command.script;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
-import dev.balsa.node.command.call.Witness;
 import dev.balsa.node.engine.shared.Scripts;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
@@ -36,7 +36,7 @@ public final class Scripting implements CommandContext {
     private boolean level3 = true;
     private boolean inScript;
     private @Nullable Rights rights;
-    private @Nullable Witness witness;
+    private @Nullable ChangeRecorder recorder;
 
     /** What scripts reach beside the keyspace. */
     public interface Surroundings {
@@ -146,13 +146,13 @@ public final class Scripting implements CommandContext {
     }
 
     @Override
-    public @Nullable Witness witness() {
-        return witness;
+    public @Nullable ChangeRecorder recorder() {
+        return recorder;
     }
 
     /** Who notes from now on what commands do; null: nobody. */
-    public void witness(@Nullable Witness by) {
-        witness = by;
+    public void recorder(@Nullable ChangeRecorder by) {
+        recorder = by;
     }
 
     /** Which effects the commands have that follow. */

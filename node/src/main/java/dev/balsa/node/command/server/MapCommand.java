@@ -6,7 +6,7 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.shared.GroupPlan;
+import dev.balsa.node.engine.shared.ClusterSpec;
 import dev.balsa.node.engine.shared.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
@@ -52,14 +52,14 @@ final class MapCommand {
 
     // BALSA SETGROUPS plan: the same of the number of groups.
     private static void setGroups(Call call) {
-        GroupPlan next;
+        ClusterSpec next;
         try {
-            next = GroupPlan.of(call.args().copy(2));
+            next = ClusterSpec.of(call.args().copy(2));
         } catch (IllegalArgumentException e) {
             call.reply().error("ERR " + e.getMessage());
             return;
         }
-        GroupPlan plan = call.keyspace().cluster().groups();
+        ClusterSpec plan = call.keyspace().cluster().groups();
         boolean done = next.version() == plan.version() + 1;
         if (done) {
             plan = next;

@@ -165,13 +165,13 @@ public final class ServerCommands {
             container("balsa", -2).of("server")
                     .doc("7.2.0", "depends on the subcommand", "What nodes and proxies of Balsa ask each other.").subs(
                     ScriptCommands.AS, ScriptCommands.ASREAD, WaitingCommands.AWAIT,
-                    LookBackCommands.BACKUP, LookBackCommands.BACKUPS,
+                    HistoryCommands.BACKUP, HistoryCommands.BACKUPS,
                     elsewhere("digest", -2, ADMIN, NOSCRIPT).of("server")
                             .doc("7.2.0", "O(1)", "Replies with the digest of every group on this node."),
                     KeyCommands.EVICT, SourceCommands.APPLY, SourceCommands.FOLLOW,
-                    LookBackCommands.AT, LookBackCommands.EVENTS, LookBackCommands.HISTORY, LookBackCommands.KEYS,
+                    HistoryCommands.AT, HistoryCommands.EVENTS, HistoryCommands.HISTORY, HistoryCommands.KEYS,
                     TransactionCommands.EXEC, TransactionCommands.EXECFREE, TransactionCommands.EXECREAD,
-                    FollowingCommands.FEEDS, elsewhere("from", -4, NOSCRIPT, NO_MULTI).of("server").internal()
+                    PsyncCommands.FEEDS, elsewhere("from", -4, NOSCRIPT, NO_MULTI).of("server").internal()
                             .doc("7.2.0", "that of the command", "Runs a command of a client that tracks keys."),
                     ScriptCommands.FULL, UserCommands.GETUSERS, elsewhere("group", -4, NOSCRIPT, NO_MULTI).of("server")
                             .doc("7.2.0", "that of the command", "Runs a command without keys in one group led here."),
@@ -182,13 +182,17 @@ public final class ServerCommands {
                             .doc("7.2.0", "O(N), N = groups", "Tells which groups are led here, and where slots are."),
                     elsewhere("level", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("7.2.0", "O(1)", "Lets this node write what the version before cannot read."),
-                    FollowingCommands.HOLD, elsewhere("map", -2, NOSCRIPT, LOADING, STALE).of("server")
+                    PsyncCommands.HOLD, elsewhere("map", -2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
-                    ScriptCommands.KEEP, StopLeaseCommand.LEASE, LoanCommands.LEND, LoanCommands.OUTCOME,
-                    LoanCommands.PEEK, LoanCommands.RETURN, ScriptCommands.SCRIPT, SenderCommands.SENDER,
-                    MapCommand.SETGROUPS, MapCommand.SETMAP, LoanCommands.SETTLE, LoanCommands.SETTLED,
-                    LoanCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN, SlotRunCommand.SLOTRUN,
-                    SlotCommands.SLOTS, LookBackCommands.SLOW,
+                    ScriptCommands.KEEP, RestartLeaseCommand.LEASE, TwoPhaseCommitCommands.PREPARE,
+                            TwoPhaseCommitCommands.OUTCOME,
+                    TwoPhaseCommitCommands.PEEK, TwoPhaseCommitCommands.RETURN, ScriptCommands.SCRIPT,
+                            ClientSessionCommands.SESSION,
+                    MapCommand.SETGROUPS, MapCommand.SETMAP, TwoPhaseCommitCommands.COMMIT,
+                            TwoPhaseCommitCommands.COMMITTED,
+                    TwoPhaseCommitCommands.SETTLEFREE, UserCommands.SETUSERS, SlotCommands.SLOTIN,
+                            SlotRunCommand.SLOTRUN,
+                    SlotCommands.SLOTS, HistoryCommands.SLOW,
                     elsewhere("status", 2, NOSCRIPT, LOADING, STALE).of("server")
                             .doc("7.2.0", "O(N), N = groups", "Tells about this node and its groups."),
                     elsewhere("track", -2, NOSCRIPT, LOADING, STALE).of("server").internal()

@@ -76,7 +76,7 @@ public final class SlotCommands {
             case "4END" -> {
                 slots.begin(Slots.parse(args.text(3)));
                 // A lender may still have to ask what became of a command here.
-                call.reply().integer(call.keyspace().loans().settled().isEmpty() && slots.end() ? 1 : 0);
+                call.reply().integer(call.keyspace().transactions().committed().isEmpty() && slots.end() ? 1 : 0);
             }
             case "6FENCE" -> fence(call);
             case "4GIVEN" -> given(call);
@@ -106,7 +106,7 @@ public final class SlotCommands {
         words.add(Integer.toString(slots.version()));
         words.add(Slots.text(slots.held()));
         words.add(Slots.text(slots.coming()));
-        words.add(slots.departure() == null ? "" : Slots.text(slots.departure().slots()));
+        words.add(slots.outgoing() == null ? "" : Slots.text(slots.outgoing().slots()));
         for (Map.Entry<Integer, BitSet> order : slots.orders().entrySet()) {
             words.add(order.getKey().toString());
             words.add(Slots.text(order.getValue()));
@@ -124,7 +124,7 @@ public final class SlotCommands {
         if (slots.version() == 0) {
             call.reply().array(0);
         } else {
-            SlotStates.Departure leaving = slots.departure();
+            SlotStates.Outgoing leaving = slots.outgoing();
             call.reply().array(2);
             call.reply().integer(slots.held().cardinality() + (leaving == null ? 0 : leaving.slots().cardinality()));
             call.reply().integer(slots.version());
@@ -137,18 +137,18 @@ public final class SlotCommands {
         Args args = call.args();
         SlotStates slots = call.keyspace().slots();
         BitSet own = Slots.parse(args.text(3));
-        BitSet wished = Slots.parse(args.text(5));
+        BitSet desired = Slots.parse(args.text(5));
         if (call.keyspace().source().isFollowed()) {
             call.reply().error("ERR the cluster follows another server: slots can move when that has ended");
             return;
         }
-        if (slots.version() == 0 && !own.intersects(wished)) {
+        if (slots.version() == 0 && !own.intersects(desired)) {
             call.reply().integer(0);
             return;
         }
         slots.begin(own);
         int target = (int) number(args, 4);
-        if (slots.order(target, wished)) {
+        if (slots.order(target, desired)) {
             BitSet ordered = slots.orders().getOrDefault(target, new BitSet());
             call.reply().integer(ordered.cardinality());
         } else {
@@ -170,7 +170,7 @@ public final class SlotCommands {
 
     private static void given(Call call) {
         SlotStates slots = call.keyspace().slots();
-        SlotStates.Departure gone = slots.departure();
+        SlotStates.Outgoing gone = slots.outgoing();
         boolean done = slots.given(number(call.args(), 3));
         if (done && gone != null) {
             call.keyspace().marks().leave(gone.slots());
@@ -188,7 +188,7 @@ public final class SlotCommands {
             SlotStates slots = call.keyspace().slots();
             int source = (int) number(args, 3);
             int piece = (int) number(args, 5);
-            boolean next = slots.takes(source, number(args, 4), piece);
+            boolean next = slots.tryAccept(source, number(args, 4), piece);
             if (next) {
                 put(call, 6);
             }
@@ -235,18 +235,18 @@ public final class SlotCommands {
         int source = (int) number(args, 3);
         long attempt = number(args, 4);
         // One that comes again, or behind a gap, changes nothing.
-        if (!keyspace.slots().takes(source, attempt, (int) number(args, 5))) {
+        if (!keyspace.slots().tryAccept(source, attempt, (int) number(args, 5))) {
             say(call, keyspace.slots().refuse(source, attempt));
             return;
         }
         put(call, 8);
         keyspace.marks().raise(number(args, 6));
-        settle(keyspace, number(args, 7));
+        advanceTime(keyspace, number(args, 7));
         say(call, keyspace.slots().own(source, attempt));
     }
 
     /** What was dead for clients of the source stays dead, also where this group's time is behind. */
-    private static void settle(Keyspace keyspace, long sourceMillis) {
+    private static void advanceTime(Keyspace keyspace, long sourceMillis) {
         long now = keyspace.logMillis();
         if (sourceMillis <= now) {
             return;
@@ -255,7 +255,7 @@ public final class SlotCommands {
         BitSet coming = keyspace.slots().coming();
         for (int i = 0; i < keyspace.databases(); i++) {
             for (int slot = coming.nextSetBit(0); slot >= 0; slot = coming.nextSetBit(slot + 1)) {
-                keyspace.database(i).settle(slot);
+                keyspace.database(i).purgeExpired(slot);
             }
         }
         keyspace.time(now, now);

@@ -62,7 +62,7 @@ public final class SlotRunCommand {
         int piece = (int) args.number(4);
         boolean whole = false;
         try {
-            whole = !slots.takes(source, attempt, piece) || runAll(call);
+            whole = !slots.tryAccept(source, attempt, piece) || runAll(call);
         } finally {
             if (!whole) {
                 var _ = slots.refuse(source, attempt);

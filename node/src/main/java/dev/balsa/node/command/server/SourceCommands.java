@@ -148,7 +148,7 @@ public final class SourceCommands {
             call.reply().integer(0);
         } else {
             call.reply().bulk(DumpPayload.dump(database, ref));
-            call.reply().integer(database.deadlineMillis(ref));
+            call.reply().integer(database.expireAtMillis(ref));
         }
         call.keyspace().time(now, now);
     }
@@ -236,7 +236,7 @@ public final class SourceCommands {
         RespWriter reply = inner.reply();
         reply.reset();
         Execution.run(command, inner);
-        inner.keyspace().settleReady();
+        inner.keyspace().markReadyKeys();
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
         return failed ? "'" + inner.cText(0) + "' replies "
                 + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1) : null;

@@ -84,7 +84,7 @@ public final class TransactionCommands {
         for (long k = 1; transaction.next(args); k++) {
             run(inner.next(transaction.database(), Transaction.seedOf(call.seed(), k)), reads);
             // Who waits is served at the end, but in the order in which the keys become ready.
-            call.keyspace().settleReady();
+            call.keyspace().markReadyKeys();
         }
     }
 

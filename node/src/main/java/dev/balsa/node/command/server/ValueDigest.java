@@ -73,7 +73,7 @@ final class ValueDigest {
                 stream();
             }
         }
-        if (db.deadlineMillis(ref) != 0) {
+        if (db.expireAtMillis(ref) != 0) {
             join(digest, EXPIRES);
         }
         return digest;

@@ -131,7 +131,7 @@ public final class SetAlgebra {
         int[] refs = new int[to - from];
         for (int i = from; i < to; i++) {
             int ref = call.find(i);
-            if (ref != MISSING && call.refusesType(ref, ValueType.SET)) {
+            if (ref != MISSING && call.replyIfWrongType(ref, ValueType.SET)) {
                 return null;
             }
             refs[i - from] = ref;

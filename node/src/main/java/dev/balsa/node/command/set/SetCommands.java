@@ -20,7 +20,7 @@ import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Sets;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.value.Chance;
+import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class SetCommands {
     // SISMEMBER key member
     private static void sismember(Call call) {
         int ref = call.find(1);
-        if (ref == MISSING || !call.refusesType(ref, ValueType.SET)) {
+        if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             call.reply().integer(contains(call, ref, 2) ? 1 : 0);
         }
     }
@@ -103,7 +103,7 @@ public final class SetCommands {
     // SMISMEMBER key member [member ...]
     private static void smismember(Call call) {
         int ref = call.find(1);
-        if (ref == MISSING || !call.refusesType(ref, ValueType.SET)) {
+        if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             int count = call.args().count();
             call.reply().array(count - 2L);
             for (int i = 2; i < count; i++) {
@@ -115,7 +115,7 @@ public final class SetCommands {
     // SCARD key
     private static void scard(Call call) {
         int ref = call.find(1);
-        if (ref == MISSING || !call.refusesType(ref, ValueType.SET)) {
+        if (ref == MISSING || !call.replyIfWrongType(ref, ValueType.SET)) {
             call.reply().integer(ref == MISSING ? 0 : call.db().sets().size(ref));
         }
     }
@@ -125,7 +125,7 @@ public final class SetCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().set(0);
-        } else if (!call.refusesType(ref, ValueType.SET)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.SET)) {
             replyAll(call, ref);
         }
     }
@@ -163,9 +163,9 @@ public final class SetCommands {
         }
         long wanted = Math.min(count, size);
         reply.set(wanted);
-        Chance chance = new Chance(call.seed());
+        SplitMix64 random = new SplitMix64(call.seed());
         for (long left = wanted; left > 0; left--) {
-            pop(sets, chance.next(), reply);
+            pop(sets, random.next(), reply);
         }
     }
 
@@ -195,7 +195,7 @@ public final class SetCommands {
             } else {
                 call.reply().nil();
             }
-        } else if (!call.refusesType(ref, ValueType.SET)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.SET)) {
             if (counts) {
                 replyRandom(call, ref, call.number());
             } else {
@@ -215,7 +215,7 @@ public final class SetCommands {
         RandomPick pick = new RandomPick(call.seed(), size, wanted);
         if (count >= 0 && pick.walks()) {
             sets.forEach(ref, member -> {
-                if (pick.takes()) {
+                if (pick.selectsNext()) {
                     Strings.reply(reply, member);
                 }
             });
@@ -239,7 +239,7 @@ public final class SetCommands {
             call.reply().integer(0);
             return;
         }
-        if (call.refusesType(from, ValueType.SET) || (to != MISSING && call.refusesType(to, ValueType.SET))) {
+        if (call.replyIfWrongType(from, ValueType.SET) || (to != MISSING && call.replyIfWrongType(to, ValueType.SET))) {
             return;
         }
         boolean moves = contains(call, from, 3);
@@ -283,7 +283,7 @@ public final class SetCommands {
     /** The set that argument {@code i} names, there or not, ready to be changed; null after replying an error. */
     private static @Nullable Sets open(Call call, int i) {
         int ref = call.find(i);
-        if (ref != MISSING && call.refusesType(ref, ValueType.SET)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.SET)) {
             return null;
         }
         Sets sets = call.db().sets();

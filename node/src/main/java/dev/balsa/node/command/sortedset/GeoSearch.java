@@ -107,7 +107,7 @@ final class GeoSearch {
     private @Nullable SortedSets open() {
         int ref = call.find(keyAt);
         exists = ref != MISSING;
-        if (exists && call.refusesType(ref, ValueType.ZSET)) {
+        if (exists && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;
         }
         SortedSets sets = call.sortedSets();

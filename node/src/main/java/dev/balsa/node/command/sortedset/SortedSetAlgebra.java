@@ -71,7 +71,7 @@ final class SortedSetAlgebra {
     boolean adds(int i) {
         int ref = call.find(i);
         boolean isSet = ref != MISSING && db.type(ref) == ValueType.SET;
-        if (ref != MISSING && !isSet && call.refusesType(ref, ValueType.ZSET)) {
+        if (ref != MISSING && !isSet && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return false;
         }
         inputs.add(new Input(ref, isSet, isSet ? db.sets().size(ref) : open(ref).size()));

@@ -150,7 +150,7 @@ public final class SortedSetCommands {
     static void add(Call call, int options, double[] scores, int memberAt, int step) {
         Args args = call.args();
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.ZSET)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return;
         }
         boolean increments = (options & INCREMENT) != 0;
@@ -296,7 +296,7 @@ public final class SortedSetCommands {
     /** Opens the sorted set that argument {@code i} names, to read; null after replying that it is none. */
     static @Nullable SortedSets open(Call call, int i) {
         int ref = call.find(i);
-        if (ref != MISSING && call.refusesType(ref, ValueType.ZSET)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;
         }
         SortedSets sets = call.sortedSets();
@@ -307,7 +307,7 @@ public final class SortedSetCommands {
     /** As {@link #open}, to change it. */
     static @Nullable SortedSets openForWrite(Call call, int i) {
         int ref = call.find(i);
-        if (ref != MISSING && call.refusesType(ref, ValueType.ZSET)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
             return null;
         }
         SortedSets sets = call.sortedSets();

@@ -115,7 +115,7 @@ public final class SortedSetPopCommands {
         for (int i = from; i < to; i++) {
             int ref = call.find(i);
             if (ref != MISSING) {
-                return call.refusesType(ref, ValueType.ZSET) ? -1 : i;
+                return call.replyIfWrongType(ref, ValueType.ZSET) ? -1 : i;
             }
         }
         return 0;

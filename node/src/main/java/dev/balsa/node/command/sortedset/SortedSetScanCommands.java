@@ -77,7 +77,7 @@ public final class SortedSetScanCommands {
             boolean taken;
             if (walks) {
                 rank++;
-                taken = pick.takes();
+                taken = pick.selectsNext();
             } else {
                 rank = (int) Math.unsignedMultiplyHigh(pick.nextSeed(), size);
                 taken = count < 0 || pick.isNew(rank + 1);

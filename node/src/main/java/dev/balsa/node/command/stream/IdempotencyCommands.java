@@ -124,7 +124,7 @@ public final class IdempotencyCommands {
             call.reply().error(CommandError.NO_SUCH_KEY);
             return ref;
         }
-        return call.refusesType(ref, ValueType.STREAM) ? Keyspace.MISSING : ref;
+        return call.replyIfWrongType(ref, ValueType.STREAM) ? Keyspace.MISSING : ref;
     }
 
     /**

@@ -56,7 +56,7 @@ public final class StreamClaimCommands {
     //     [FORCE] [JUSTID] [LASTID last-id]
     private static void xclaim(Call call) {
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         int found = findGroup(call, ref);
@@ -201,7 +201,7 @@ public final class StreamClaimCommands {
             }
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         int found = findGroup(call, ref);

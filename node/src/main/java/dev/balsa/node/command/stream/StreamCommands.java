@@ -85,7 +85,7 @@ public final class StreamCommands {
             return;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         if (ref == MISSING && !addition.makesStream()) {
@@ -174,7 +174,7 @@ public final class StreamCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().array(0);
-        } else if (!call.refusesType(ref, ValueType.STREAM)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.STREAM)) {
             if (count == 0) {
                 call.reply().nilArray();
                 return;
@@ -231,7 +231,7 @@ public final class StreamCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().integer(0);
-        } else if (!call.refusesType(ref, ValueType.STREAM) && addition.trim() != null) {
+        } else if (!call.replyIfWrongType(ref, ValueType.STREAM) && addition.trim() != null) {
             long trimmed = StreamTrim.run(call, Streams.forWrite(call.db(), ref), addition);
             if (trimmed == 0) {
                 call.quiet();
@@ -275,7 +275,7 @@ public final class StreamCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().error(CommandError.NO_SUCH_KEY);
-        } else if (!call.refusesType(ref, ValueType.STREAM)) {
+        } else if (!call.replyIfWrongType(ref, ValueType.STREAM)) {
             setId(call, ref, id, added, maxDeleted);
         }
     }
@@ -358,7 +358,7 @@ public final class StreamCommands {
             return null;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return null;
         }
         Stream stream = ref == MISSING ? null : Streams.forWrite(call.db(), ref);

@@ -90,7 +90,7 @@ public final class StreamGroupCommands {
             }
         }
         int ref = call.find(2);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         if (ref == MISSING && !makesStream) {
@@ -224,7 +224,7 @@ public final class StreamGroupCommands {
             call.reply().error(StreamError.NO_KEY);
             return MISSING;
         }
-        return call.refusesType(ref, ValueType.STREAM) ? MISSING : ref;
+        return call.replyIfWrongType(ref, ValueType.STREAM) ? MISSING : ref;
     }
 
     /** Whether the group is there and the consumer is not: then nothing changes. */
@@ -275,7 +275,7 @@ public final class StreamGroupCommands {
     private static void xack(Call call) {
         Args args = call.args();
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         int found = ref == MISSING ? -1 : findGroup(args, Streams.at(call.db(), ref), 2);
@@ -327,7 +327,7 @@ public final class StreamGroupCommands {
             return;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+        if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
             return;
         }
         int found = ref == MISSING ? -1 : findGroup(call.args(), Streams.at(call.db(), ref), 2);

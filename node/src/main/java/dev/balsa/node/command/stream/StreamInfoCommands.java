@@ -228,6 +228,6 @@ public final class StreamInfoCommands {
             call.reply().error(CommandError.NO_SUCH_KEY);
             return MISSING;
         }
-        return call.refusesType(ref, ValueType.STREAM) ? MISSING : ref;
+        return call.replyIfWrongType(ref, ValueType.STREAM) ? MISSING : ref;
     }
 }

@@ -11,9 +11,9 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.command.call.Settlement;
 import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.Waiters;
@@ -58,21 +58,21 @@ public final class StreamReadCommands {
 
     // XREAD [COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]
     private static void xread(Call call) {
-        new Reading(call, false).run();
+        new ReadRequest(call, false).run();
     }
 
     // XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key ...] id [id ...]
     private static void xreadgroup(Call call) {
-        new Reading(call, true).run();
+        new ReadRequest(call, true).run();
     }
 
     // BALSA XFROM XREAD ... | XREADGROUP ...
     private static void xfrom(Call call) {
-        new Reading(call.with(Settlement.tail(call.args(), 2)), call.args().is(2, "XREADGROUP")).replyIds();
+        new ReadRequest(call.with(CommitRequest.tail(call.args(), 2)), call.args().is(2, "XREADGROUP")).replyIds();
     }
 
     /** One XREAD or XREADGROUP. */
-    private static final class Reading {
+    private static final class ReadRequest {
         private final Call call;
         private final Args args;
         private final boolean grouped;
@@ -86,7 +86,7 @@ public final class StreamReadCommands {
         private int streamsAt;
         private int streams;
 
-        Reading(Call call, boolean grouped) {
+        ReadRequest(Call call, boolean grouped) {
             this.call = call;
             this.grouped = grouped;
             args = call.args();
@@ -253,7 +253,7 @@ public final class StreamReadCommands {
             for (int i = 0; i < streams; i++) {
                 int key = streamsAt + i;
                 int ref = call.find(key);
-                if (ref != MISSING && call.refusesType(ref, ValueType.STREAM)) {
+                if (ref != MISSING && call.replyIfWrongType(ref, ValueType.STREAM)) {
                     return null;
                 }
                 Stream stream = ref == MISSING ? null : Streams.at(call.db(), ref);

@@ -78,7 +78,7 @@ public final class BitCommands {
             return;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
         byte[] old = new byte[1];
@@ -101,7 +101,7 @@ public final class BitCommands {
         }
         long bit = call.number();
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
         byte[] one = new byte[1];
@@ -171,7 +171,7 @@ public final class BitCommands {
             call.reply().integer(wanted ? -1 : 0);
             return;
         }
-        if (call.refusesType(ref)) {
+        if (call.replyIfWrongType(ref)) {
             return;
         }
         long length = Strings.length(call.db(), ref);
@@ -254,7 +254,7 @@ public final class BitCommands {
         for (int i = 3; i < args.count(); i++) {
             int ref = call.find(i);
             if (ref != MISSING) {
-                if (call.refusesType(ref)) {
+                if (call.replyIfWrongType(ref)) {
                     return;
                 }
                 length = Math.max(length, Strings.length(db, ref));
@@ -279,7 +279,7 @@ public final class BitCommands {
                 }
                 db.setRange(args.array(), args.offset(2), args.length(2), at, piece, 0, bytes);
             }
-            db.setDeadline(args.array(), args.offset(2), args.length(2), 0);
+            db.setExpiry(args.array(), args.offset(2), args.length(2), 0);
         }
         call.reply().integer(length);
     }

@@ -88,7 +88,7 @@ final class BitFields {
             return;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
         if (highest < 0) {

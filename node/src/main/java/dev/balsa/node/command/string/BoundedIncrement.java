@@ -108,7 +108,7 @@ final class BoundedIncrement {
 
     private void apply() {
         int ref = call.find(1);
-        if (ref != Keyspace.MISSING && call.refusesType(ref)) {
+        if (ref != Keyspace.MISSING && call.replyIfWrongType(ref)) {
             return;
         }
         LongDouble value = ref == Keyspace.MISSING ? LongDouble.ZERO : number(Strings.bytes(call.db(), ref), "value");
@@ -129,7 +129,7 @@ final class BoundedIncrement {
             call.reply().error("ERR applied increment would overflow");
             return;
         }
-        store(result, ref == Keyspace.MISSING ? 0 : call.db().deadlineMillis(ref));
+        store(result, ref == Keyspace.MISSING ? 0 : call.db().expireAtMillis(ref));
         reply(result, applied);
     }
 

@@ -94,12 +94,12 @@ public final class CounterCommands {
         LongDouble value = LongDouble.ZERO;
         long deadline = 0;
         if (ref != MISSING) {
-            if (call.refusesType(ref)) {
+            if (call.replyIfWrongType(ref)) {
                 return;
             }
             byte[] text = db.isInteger(ref) ? NOTHING : Strings.bytes(db, ref);
             value = db.isInteger(ref) ? LongDouble.of(db.integer(ref)) : LongDouble.parse(text, 0, text.length);
-            deadline = db.deadlineMillis(ref);
+            deadline = db.expireAtMillis(ref);
         }
         LongDouble increment =
                 value == null ? null : LongDouble.parse(args.array(), args.offset(2), args.length(2));
@@ -121,10 +121,10 @@ public final class CounterCommands {
         long value = 0;
         long deadline = 0;
         if (ref != MISSING) {
-            if (call.refusesType(ref)) {
+            if (call.replyIfWrongType(ref)) {
                 return;
             }
-            deadline = db.deadlineMillis(ref);
+            deadline = db.expireAtMillis(ref);
             if (db.isInteger(ref)) {
                 value = db.integer(ref);
             } else {

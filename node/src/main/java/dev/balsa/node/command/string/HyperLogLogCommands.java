@@ -152,7 +152,7 @@ public final class HyperLogLogCommands {
 
     static boolean refuses(Call call, int ref) {
         Database db = call.db();
-        if (call.refusesType(ref)) {
+        if (call.replyIfWrongType(ref)) {
             return true;
         }
         if (db.isInteger(ref) || !HyperLogLog.isValid(db.segment(), db.valueOffset(ref), db.valueLength(ref))) {

@@ -23,7 +23,7 @@ public record SetOptions(
         int operandAt) {
     static final SetOptions NONE = new SetOptions(false, false, false, false, false, null, 0, null, 0);
 
-    private enum Taker {
+    private enum Variant {
         SET,
         MSETEX,
         GETEX
@@ -31,21 +31,21 @@ public record SetOptions(
 
     /** Options of SET, or null where Redis replies a syntax error. */
     public static @Nullable SetOptions ofSet(Args args) {
-        return args.count() == 3 ? NONE : parse(args, 3, Taker.SET);
+        return args.count() == 3 ? NONE : parse(args, 3, Variant.SET);
     }
 
     /** Options of GETEX, or null where Redis replies a syntax error. */
     static @Nullable SetOptions ofGetEx(Args args) {
-        return args.count() == 2 ? NONE : parse(args, 2, Taker.GETEX);
+        return args.count() == 2 ? NONE : parse(args, 2, Variant.GETEX);
     }
 
     /** Options of MSETEX from argument {@code from} on, or null where Redis replies a syntax error. */
     static @Nullable SetOptions ofMsetEx(Args args, int from) {
-        return args.count() == from ? NONE : parse(args, from, Taker.MSETEX);
+        return args.count() == from ? NONE : parse(args, from, Variant.MSETEX);
     }
 
-    private static @Nullable SetOptions parse(Args args, int from, Taker taker) {
-        boolean set = taker != Taker.GETEX;
+    private static @Nullable SetOptions parse(Args args, int from, Variant taker) {
+        boolean set = taker != Variant.GETEX;
         boolean nx = false;
         boolean xx = false;
         boolean get = false;
@@ -56,7 +56,7 @@ public record SetOptions(
         Comparison comparison = null;
         int operandAt = 0;
         for (int i = from; i < args.count(); i++) {
-            Comparison compared = taker == Taker.SET && !nx && !xx ? Comparison.of(args, i) : null;
+            Comparison compared = taker == Variant.SET && !nx && !xx ? Comparison.of(args, i) : null;
             if (compared != null && i + 1 < args.count() && (comparison == null || comparison == compared)) {
                 comparison = compared;
                 operandAt = ++i;
@@ -64,7 +64,7 @@ public record SetOptions(
                 nx = true;
             } else if (set && !nx && comparison == null && args.is(i, "XX")) {
                 xx = true;
-            } else if (taker == Taker.SET && args.is(i, "GET")) {
+            } else if (taker == Variant.SET && args.is(i, "GET")) {
                 get = true;
             } else if (set && unit == null && args.is(i, "KEEPTTL")) {
                 keepTtl = true;

@@ -125,11 +125,11 @@ public final class StringCommands {
                     .syntax("key value")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key if the key does not exist."),
             write("setex", 4, StringCommands::setEx, DENYOOM).of("string")
-                    .events(StringCommands::announceWithDeadline).export(Export.TIMED).key("OW UPDATE", 1)
+                    .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
                     .syntax("key seconds:integer value")
                     .doc("2.0.0", "O(1)", "Sets the string value of a key with a time to live in seconds."),
             write("psetex", 4, StringCommands::psetEx, DENYOOM).of("string")
-                    .events(StringCommands::announceWithDeadline).export(Export.TIMED).key("OW UPDATE", 1)
+                    .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
                     .syntax("key milliseconds:integer value")
                     .doc("2.6.0", "O(1)", "Sets the string value of a key with a time to live in milliseconds."),
             read("lcs", -3, StringCommands::lcs).of("string").keys("RO ACCESS", 1, 2, 1)
@@ -146,7 +146,7 @@ public final class StringCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (!call.refusesType(ref)) {
+        } else if (!call.replyIfWrongType(ref)) {
             Strings.replyInSlices(call, ref);
         }
     }
@@ -169,7 +169,7 @@ public final class StringCommands {
         int ref = call.find(1);
         Comparison comparison = options.comparison();
         if (comparison != null && ref != MISSING
-                && (call.refusesType(ref) || comparison.refusesOperand(call, options.operandAt()))) {
+                && (call.replyIfWrongType(ref) || comparison.refusesOperand(call, options.operandAt()))) {
             return;
         }
         if (options.get()) {
@@ -186,7 +186,7 @@ public final class StringCommands {
             return;
         }
         if (options.keepTtl() && ref != MISSING) {
-            deadline = call.db().deadlineMillis(ref);
+            deadline = call.db().expireAtMillis(ref);
         }
         put(call, 2, deadline);
         if (!options.get()) {
@@ -254,7 +254,7 @@ public final class StringCommands {
         int ref = call.find(1);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (!call.refusesType(ref)) {
+        } else if (!call.replyIfWrongType(ref)) {
             call.reply().bulk(Comparison.digest(call, ref));
         }
     }
@@ -272,7 +272,7 @@ public final class StringCommands {
             call.reply().nil();
             return;
         }
-        if (call.refusesType(ref)) {
+        if (call.replyIfWrongType(ref)) {
             return;
         }
         long deadline = 0;
@@ -287,7 +287,7 @@ public final class StringCommands {
             call.remove(1);
         } else if (options.unit() != null || options.persist()) {
             Args args = call.args();
-            call.db().setDeadline(args.array(), args.offset(1), args.length(1), deadline);
+            call.db().setExpiry(args.array(), args.offset(1), args.length(1), deadline);
         }
     }
 
@@ -298,7 +298,7 @@ public final class StringCommands {
         if (ref == MISSING) {
             put(call, 2, 0);
             call.reply().integer(size);
-        } else if (!call.refusesType(ref)) {
+        } else if (!call.replyIfWrongType(ref)) {
             overwrite(call, Strings.length(call.db(), ref), 2);
         }
     }
@@ -308,7 +308,7 @@ public final class StringCommands {
         int ref = call.peek(1);
         if (ref == MISSING) {
             call.reply().integer(0);
-        } else if (!call.refusesType(ref)) {
+        } else if (!call.replyIfWrongType(ref)) {
             call.reply().integer(Strings.length(call.db(), ref));
         }
     }
@@ -324,7 +324,7 @@ public final class StringCommands {
             return;
         }
         int ref = call.find(1);
-        if (ref != MISSING && call.refusesType(ref)) {
+        if (ref != MISSING && call.replyIfWrongType(ref)) {
             return;
         }
         if (call.args().length(3) == 0) {
@@ -346,7 +346,7 @@ public final class StringCommands {
             call.reply().bulk(NOTHING);
             return;
         }
-        if (call.refusesType(ref)) {
+        if (call.replyIfWrongType(ref)) {
             return;
         }
         Database db = call.db();
@@ -437,7 +437,7 @@ public final class StringCommands {
         }
         for (int i = 2; i < end; i += 2) {
             int ref = options.keepTtl() ? call.peek(i) : MISSING;
-            put(call, i, i + 1, ref == MISSING ? deadline : call.db().deadlineMillis(ref));
+            put(call, i, i + 1, ref == MISSING ? deadline : call.db().expireAtMillis(ref));
         }
         call.reply().integer(1);
     }
@@ -521,7 +521,7 @@ public final class StringCommands {
             call.reply().nil();
             return true;
         }
-        if (call.refusesType(ref)) {
+        if (call.replyIfWrongType(ref)) {
             return false;
         }
         Strings.reply(call, ref);
@@ -550,7 +550,7 @@ public final class StringCommands {
         }
     }
 
-    private static void announceWithDeadline(KeyspaceEvents events) {
+    private static void announceWithExpiry(KeyspaceEvents events) {
         events.each(KeyspaceEvents.STRING, "set");
         events.eachAlso(KeyspaceEvents.GENERIC, "expire");
     }

@@ -21,7 +21,7 @@ final class LiveBlobs {
         bits[word] |= 1L << ref;
     }
 
-    void died(int ref, MemorySegment blob) {
+    void freed(int ref, MemorySegment blob) {
         verify(ref);
         bits[ref >>> 6] &= ~(1L << ref);
         blob.fill(POISON);

@@ -111,7 +111,7 @@ public final class Slabs implements AutoCloseable {
     /** Frees a blob. */
     public void free(int ref) {
         if (live != null) {
-            live.died(ref, memory.asSlice(offset(ref), capacity(ref)));
+            live.freed(ref, memory.asSlice(offset(ref), capacity(ref)));
         }
         int page = page(ref);
         if (kind[page] == LARGE) {
@@ -205,7 +205,7 @@ public final class Slabs implements AutoCloseable {
     }
 
     /** Bytes that can be allocated at least, in small blobs. */
-    public long roomBytes() {
+    public long freeBytes() {
         return (long) (chunksMax - 1 - pool.used()) * CHUNK_BYTES;
     }
 

@@ -74,7 +74,7 @@ final class HashFormat {
 
     private static int code(EntryView entry) {
         if (!entry.isLarge()) {
-            return entry.hasFieldDeadlines() ? TYPE_TIMED_LISTPACK : TYPE_LISTPACK;
+            return entry.hasFieldExpiry() ? TYPE_TIMED_LISTPACK : TYPE_LISTPACK;
         }
         return ((LargeHash) entry.large()).timed() > 0 ? TYPE_TIMED : TYPE_HASH;
     }
@@ -95,14 +95,14 @@ final class HashFormat {
         }
         LargeHash hash = (LargeHash) entry.large();
         StringView view = new StringView(entry.segment());
-        long first = hash.timed() == 0 ? 0 : firstDeadline(hash);
+        long first = hash.timed() == 0 ? 0 : firstExpiry(hash);
         if (first != 0) {
             out.writeLong(first);
         }
         out.writeLength(hash.size());
         hash.table().forEach(field -> {
             if (first != 0) {
-                long deadline = hash.deadline(field);
+                long deadline = hash.expireAt(field);
                 out.putLength(deadline == 0 ? 0 : deadline - first + 1);
             }
             out.put(hash.name(field, view));
@@ -119,7 +119,7 @@ final class HashFormat {
             hash.table().forEach(field -> {
                 out.put(hash.name(field, view));
                 out.put(hash.value(field, view));
-                putValkeyExpiry(withTtls, hash.deadline(field), out);
+                putValkeyExpiry(withTtls, hash.expireAt(field), out);
             });
             return;
         }
@@ -149,9 +149,9 @@ final class HashFormat {
 
     private static void writePacked(EntryView entry, RdbOutput out) throws IOException {
         PackedFields fields = new PackedFields(entry.segment());
-        long from = entry.valueOffset() + (entry.hasFieldDeadlines() ? OWN_DEADLINE_BYTES : 0);
+        long from = entry.valueOffset() + (entry.hasFieldExpiry() ? OWN_DEADLINE_BYTES : 0);
         long end = entry.valueOffset() + entry.valueLength();
-        if (entry.hasFieldDeadlines()) {
+        if (entry.hasFieldExpiry()) {
             out.writeLong(fields.integer(fields.next(from, 2)));
         }
         int bytes = fields.listpackBytes(from, end);
@@ -160,10 +160,10 @@ final class HashFormat {
         out.writeValue(pack, 0, bytes);
     }
 
-    private static long firstDeadline(LargeHash hash) {
+    private static long firstExpiry(LargeHash hash) {
         long[] first = {Long.MAX_VALUE};
         hash.table().forEach(field -> {
-            long deadline = hash.deadline(field);
+            long deadline = hash.expireAt(field);
             first[0] = deadline == 0 ? first[0] : Math.min(first[0], deadline);
         });
         return first[0];
@@ -245,20 +245,20 @@ final class HashFormat {
     /** @param first a field's deadline is that many milliseconds, less one, after its number */
     private static void readTimedFields(RdbInput in, HashBuilder hash, long first) throws IOException {
         int count = in.readCount(3);
-        hash.keepDeadlines();
+        hash.keepExpiry();
         hash.makeLarge();
         for (int i = 0; i < count; i++) {
             long beyond = in.readLength();
             in.readString();
             byte[] name = in.copyOfString();
             in.readString();
-            hash.add(name, in.copyOfString(), beyond == 0 ? 0 : deadline(in, first + beyond - 1));
+            hash.add(name, in.copyOfString(), beyond == 0 ? 0 : expireAt(in, first + beyond - 1));
         }
     }
 
     private static void readValkeyFields(RdbInput in, HashBuilder hash) throws IOException {
         int count = in.readCount(2 + Long.BYTES);
-        hash.keepDeadlines();
+        hash.keepExpiry();
         hash.makeLarge();
         for (int i = 0; i < count; i++) {
             in.readString();
@@ -281,7 +281,7 @@ final class HashFormat {
             throw in.empty("a hash without fields");
         }
         if (timed) {
-            hash.keepDeadlines();
+            hash.keepExpiry();
         }
         StringView view = new StringView(segment);
         long before = 0;
@@ -292,7 +292,7 @@ final class HashFormat {
             long deadline = 0;
             if (timed) {
                 p = pack.next(p);
-                deadline = !pack.isInteger(p) ? -1 : pack.integer(p) == 0 ? 0 : deadline(in, pack.integer(p));
+                deadline = !pack.isInteger(p) ? -1 : pack.integer(p) == 0 ? 0 : expireAt(in, pack.integer(p));
                 long rank = deadline == 0 ? Long.MAX_VALUE : deadline;
                 if (deadline < 0 || rank < before) {
                     throw in.problem("the fields of a hash are not in the order of their deadlines");
@@ -304,7 +304,7 @@ final class HashFormat {
     }
 
     /** A deadline, if it is one. */
-    private static long deadline(RdbInput in, long millis) throws IOException {
+    private static long expireAt(RdbInput in, long millis) throws IOException {
         if (millis <= 0 || millis > DEADLINE_MAX_MILLIS) {
             throw in.problem("impossible deadline of a field: " + millis);
         }

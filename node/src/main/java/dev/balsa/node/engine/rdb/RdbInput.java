@@ -42,7 +42,7 @@ final class RdbInput {
     private int stringOffset;
     private int stringLength;
     private final byte[] digits = new byte[Decimal.LENGTH_MAX];
-    private @Nullable Consumer<String> mended;
+    private @Nullable Consumer<String> repaired;
     private @Nullable HashTemplates hashTemplates;
 
     /** From a file, from its beginning. */
@@ -108,16 +108,16 @@ final class RdbInput {
     }
 
     /** From now on what can be mended is, and told. */
-    void mending(Consumer<String> hearer) {
-        mended = hearer;
+    void enableRepair(Consumer<String> listener) {
+        repaired = listener;
     }
 
     /** Something is wrong that redis-server puts up with. Throws, unless the file is one to be mended. */
-    void mend(String problem) throws RdbException {
-        if (mended == null) {
+    void repair(String problem) throws RdbException {
+        if (repaired == null) {
             throw problem(problem);
         }
-        mended.accept(problem);
+        repaired.accept(problem);
     }
 
     int readByte() throws IOException {

@@ -6,5 +6,5 @@ public interface RdbListener extends RdbProgress {
     void field(String name, byte[] value);
 
     /** Something in a foreign file was not as it should be, and was mended or left out. */
-    default void mended(String what) {}
+    default void repaired(String what) {}
 }

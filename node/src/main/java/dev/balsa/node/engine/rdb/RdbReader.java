@@ -192,7 +192,7 @@ public final class RdbReader {
             case RdbFormat.OPCODE_MODULE_AUX -> {
                 String module = ModuleData.skip(in);
                 if (foreign) {
-                    listener.mended("what the module " + module + " has written beside the keys is left out");
+                    listener.repaired("what the module " + module + " has written beside the keys is left out");
                 }
             }
             case RdbFormat.OPCODE_HASH_TEMPLATE, RdbFormat.OPCODE_KEY_METADATA -> readRedisSection(opcode);
@@ -208,7 +208,7 @@ public final class RdbReader {
         } else if (opcode == RdbFormat.OPCODE_HASH_TEMPLATE) {
             in.hashTemplates().readTemplate();
         } else if (modules.skipKeyMetadata(in)) {
-            listener.mended("the metadata that modules have attached to keys is left out");
+            listener.repaired("the metadata that modules have attached to keys is left out");
         }
     }
 
@@ -273,7 +273,7 @@ public final class RdbReader {
                     + "), which cannot be loaded" + (foreign ? ": delete or convert it at the source" : ""));
         }
         if (foreign) {
-            in.mending(what -> listener.mended("key '" + shown(key) + "': " + what));
+            in.enableRepair(what -> listener.repaired("key '" + shown(key) + "': " + what));
         }
         try {
             ValueFormat.read(type, in, database, key, deadlineMillis, form);
@@ -284,7 +284,7 @@ public final class RdbReader {
             if (!foreign || !e.isEmptyValue()) {
                 throw e;
             }
-            listener.mended("key '" + shown(key) + "' holds nothing and is left out");
+            listener.repaired("key '" + shown(key) + "' holds nothing and is left out");
             return false;
         }
     }

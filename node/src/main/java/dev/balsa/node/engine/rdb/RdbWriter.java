@@ -133,7 +133,7 @@ public final class RdbWriter {
                 out.writeLength(database);
                 out.writeByte(RdbFormat.OPCODE_RESIZE_DB);
                 out.writeLength(snapshot.size(database));
-                out.writeLength(snapshot.sizeWithDeadline(database));
+                out.writeLength(snapshot.sizeWithExpiry(database));
             }
             writeEntry(entry);
             out.keyDone();
@@ -154,7 +154,7 @@ public final class RdbWriter {
         } else if (form != null) {
             writeField(RdbFormat.NEXT_FIELD, form);
         }
-        long deadline = entry.deadlineMillis();
+        long deadline = entry.expireAtMillis();
         if (deadline != 0) {
             out.writeByte(RdbFormat.OPCODE_EXPIRE_MILLIS);
             out.writeLong(deadline);

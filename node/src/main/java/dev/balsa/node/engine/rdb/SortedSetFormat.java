@@ -165,7 +165,7 @@ final class SortedSetFormat {
                     ? listpack.integer(scoreAt)
                     : Score.parse(text, 0, listpack.text(scoreAt, text));
             if (score < before) {
-                in.mend("the scores of a sorted set fall");
+                in.repair("the scores of a sorted set fall");
             }
             add(in, builder, name, listpack.text(p, name), score);
             before = score;

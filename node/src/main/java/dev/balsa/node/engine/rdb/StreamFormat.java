@@ -227,10 +227,10 @@ final class StreamFormat {
         long length = in.readLength();
         StreamId last = readId(in);
         if (length != stream.size()) {
-            in.mend("a stream that says it has " + length + " entries has " + stream.size());
+            in.repair("a stream that says it has " + length + " entries has " + stream.size());
         }
         if (stream.last().compareTo(last) > 0) {
-            in.mend("a stream has entries behind its last id");
+            in.repair("a stream has entries behind its last id");
             last = stream.last();
         }
         StreamId maxDeleted = StreamId.ZERO;
@@ -284,7 +284,7 @@ final class StreamFormat {
             owned++;
         }
         if (owned != pending) {
-            in.mend("a stream's group has " + (pending - owned) + " ids pending that no consumer has");
+            in.repair("a stream's group has " + (pending - owned) + " ids pending that no consumer has");
             group.removeUnowned();
         }
     }
@@ -305,7 +305,7 @@ final class StreamFormat {
             if (group.restoreOwner(readRaw(in), consumer)) {
                 owned++;
             } else {
-                in.mend("a stream's consumer has an id pending that its group has not, or another has");
+                in.repair("a stream's consumer has an id pending that its group has not, or another has");
             }
         }
         return owned;

@@ -26,8 +26,8 @@ public final class LongCommand {
     private long id;
     private long term;
     private long entryTerm;
-    private @Nullable Bytes lent;
-    private long lentId;
+    private @Nullable Bytes offered;
+    private long offeredId;
     /** Whether the bytes were lent, and so are all there. */
     private boolean shared;
     private boolean prepared;
@@ -54,9 +54,9 @@ public final class LongCommand {
      * On the leader: these are the bytes that {@code ofId} will have, so that they are not kept twice. Nobody changes
      * them any more. Null: they are not sent after all.
      */
-    public void lend(long ofId, @Nullable Bytes whole) {
-        lentId = ofId;
-        lent = whole;
+    public void share(long ofId, @Nullable Bytes whole) {
+        offeredId = ofId;
+        offered = whole;
     }
 
     /** An entry of this term is about to be applied. */
@@ -74,10 +74,10 @@ public final class LongCommand {
 
     /** A command of {@code total} bytes begins; its parts follow. */
     public void begin(long newId, int total) {
-        Bytes own = lent;
+        Bytes own = offered;
         drop();
-        lent = null;
-        shared = own != null && lentId == newId;
+        offered = null;
+        shared = own != null && offeredId == newId;
         bytes = own != null && shared ? own : new Bytes(new byte[total], 0, total);
         id = newId;
         term = entryTerm;

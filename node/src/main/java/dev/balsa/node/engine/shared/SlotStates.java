@@ -37,7 +37,7 @@ public final class SlotStates {
     public enum Outcome { OPEN, OWNED, REFUSED }
 
     /** What has come, or is coming, from a group. */
-    private static final class Arrival {
+    private static final class Incoming {
         private long attempt;
         private long owned;
         private int turn;
@@ -55,7 +55,7 @@ public final class SlotStates {
      *
      * @param slots not to be changed
      */
-    public record Departure(long attempt, int target, int turn, BitSet slots) {}
+    public record Outgoing(long attempt, int target, int turn, BitSet slots) {}
 
     /** Hears on the engine thread that this group has come to have slots. */
     @FunctionalInterface
@@ -63,7 +63,7 @@ public final class SlotStates {
         void arrived(SlotStates now);
     }
 
-    private final TreeMap<Integer, Arrival> arrivals = new TreeMap<>();
+    private final TreeMap<Integer, Incoming> arrivals = new TreeMap<>();
     private final TreeMap<Integer, Long> given = new TreeMap<>();
     private final TreeMap<Integer, BitSet> orders = new TreeMap<>();
     private BitSet held = new BitSet();
@@ -72,7 +72,7 @@ public final class SlotStates {
     private int version;
     private BitSet visited = new BitSet();
     private boolean ended;
-    private @Nullable Departure departure;
+    private @Nullable Outgoing outgoing;
     private Listener listener = _ -> {};
 
     /** Counts the changes of what the group has; 0: there was none, and nobody has to look. */
@@ -81,8 +81,8 @@ public final class SlotStates {
     }
 
     /** Who hears of slots that have come. */
-    public void listener(Listener hearer) {
-        listener = hearer;
+    public void listener(Listener listener) {
+        this.listener = listener;
     }
 
     /** Whether the group runs commands for the slot. */
@@ -112,12 +112,12 @@ public final class SlotStates {
 
     /** Whether commands for the slot wait for the outcome of an attempt. */
     public boolean isLeaving(int slot) {
-        return departure != null && departure.slots.get(slot);
+        return outgoing != null && outgoing.slots.get(slot);
     }
 
     /** Slots that wait for the outcome of an attempt; null: none do. */
-    public @Nullable Departure departure() {
-        return departure;
+    public @Nullable Outgoing outgoing() {
+        return outgoing;
     }
 
     /** A copy of the slots that the group has. */
@@ -133,7 +133,7 @@ public final class SlotStates {
     /** Slots that are on their way here. */
     public BitSet coming() {
         BitSet all = new BitSet();
-        for (Arrival arrival : arrivals.values()) {
+        for (Incoming arrival : arrivals.values()) {
             if (arrival.outcome == Outcome.OPEN) {
                 all.or(arrival.slots);
             }
@@ -143,7 +143,7 @@ public final class SlotStates {
 
     /** Whether slots are on their way to this group. */
     public boolean isReceiving() {
-        for (Arrival arrival : arrivals.values()) {
+        for (Incoming arrival : arrivals.values()) {
             if (arrival.outcome == Outcome.OPEN) {
                 return true;
             }
@@ -153,13 +153,13 @@ public final class SlotStates {
 
     /** Whether slots are on their way, or ordered elsewhere. */
     public boolean isMoving() {
-        return departure != null || !orders.isEmpty() || isReceiving();
+        return outgoing != null || !orders.isEmpty() || isReceiving();
     }
 
     /** For who looks whether it goes on: another number after each piece. */
     public long progress() {
         long sum = 0;
-        for (Arrival arrival : arrivals.values()) {
+        for (Incoming arrival : arrivals.values()) {
             sum += arrival.outcome == Outcome.OPEN ? arrival.attempt + arrival.pieces : 0;
         }
         return sum;
@@ -178,7 +178,7 @@ public final class SlotStates {
 
     /** Returns the highest attempt that is fenced now or has given slots away; 0 if there is none. */
     public long lastFenced() {
-        long last = departure == null ? 0 : departure.attempt;
+        long last = outgoing == null ? 0 : outgoing.attempt;
         for (long attempt : given.values()) {
             last = Math.max(last, attempt);
         }
@@ -209,11 +209,11 @@ public final class SlotStates {
     }
 
     /** Has those of these slots that the group has sent to another one; false: some are to go elsewhere. */
-    public boolean order(int target, BitSet wished) {
-        BitSet mine = (BitSet) wished.clone();
+    public boolean order(int target, BitSet desired) {
+        BitSet mine = (BitSet) desired.clone();
         BitSet all = held();
-        if (departure != null) {
-            all.or(departure.slots);
+        if (outgoing != null) {
+            all.or(outgoing.slots);
         }
         mine.and(all);
         for (Map.Entry<Integer, BitSet> order : orders.entrySet()) {
@@ -246,10 +246,10 @@ public final class SlotStates {
     public boolean fence(long attempt, int target, BitSet slots) {
         BitSet lacking = (BitSet) slots.clone();
         lacking.andNot(held);
-        if (departure != null || version == 0 || !lacking.isEmpty()) {
-            return departure != null && departure.attempt == attempt;
+        if (outgoing != null || version == 0 || !lacking.isEmpty()) {
+            return outgoing != null && outgoing.attempt == attempt;
         }
-        departure = new Departure(attempt, target, nextTurn(slots), (BitSet) slots.clone());
+        outgoing = new Outgoing(attempt, target, nextTurn(slots), (BitSet) slots.clone());
         held.andNot(slots);
         version++;
         return true;
@@ -266,11 +266,11 @@ public final class SlotStates {
 
     /** The target has them; false if nobody waits for that attempt. */
     public boolean given(long attempt) {
-        Departure gone = departure;
+        Outgoing gone = outgoing;
         if (gone == null || gone.attempt != attempt) {
             return false;
         }
-        departure = null;
+        outgoing = null;
         version++;
         left.or(gone.slots);
         given.put(gone.target, attempt);
@@ -283,11 +283,11 @@ public final class SlotStates {
 
     /** The target never will have them: the group serves as before. */
     public boolean kept(long attempt) {
-        Departure stays = departure;
+        Outgoing stays = outgoing;
         if (stays == null || stays.attempt != attempt) {
             return false;
         }
-        departure = null;
+        outgoing = null;
         version++;
         held.or(stays.slots);
         return true;
@@ -297,7 +297,7 @@ public final class SlotStates {
 
     /** An attempt begins, and what an earlier one of the same source has left is void. False: it does not begin. */
     public boolean take(int source, long attempt, int turn, BitSet slots) {
-        Arrival arrival = arrivals.computeIfAbsent(source, _ -> new Arrival());
+        Incoming arrival = arrivals.computeIfAbsent(source, _ -> new Incoming());
         if (attempt <= arrival.attempt) {
             return arrival.isOpen(attempt);
         }
@@ -305,8 +305,8 @@ public final class SlotStates {
         if (arrival.outcome == Outcome.OPEN) {
             others.andNot(arrival.slots);
         }
-        if (departure != null) {
-            others.or(departure.slots);
+        if (outgoing != null) {
+            others.or(outgoing.slots);
         }
         if (ended || slots.intersects(held) || slots.intersects(others)) {
             return false;
@@ -321,8 +321,8 @@ public final class SlotStates {
     }
 
     /** Whether a piece is the next one of its attempt, and counts it. */
-    public boolean takes(int source, long attempt, int piece) {
-        Arrival arrival = arrivals.get(source);
+    public boolean tryAccept(int source, long attempt, int piece) {
+        Incoming arrival = arrivals.get(source);
         if (arrival == null || !arrival.isOpen(attempt) || piece != arrival.pieces + 1) {
             return false;
         }
@@ -332,13 +332,13 @@ public final class SlotStates {
 
     /** Whether a piece of an open attempt is here. */
     public boolean has(int source, long attempt, int piece) {
-        Arrival arrival = arrivals.get(source);
+        Incoming arrival = arrivals.get(source);
         return arrival != null && arrival.isOpen(attempt) && piece <= arrival.pieces;
     }
 
     /** The last piece was taken: the group has the slots from now on, if the attempt is open. */
     public Outcome own(int source, long attempt) {
-        Arrival arrival = arrivals.get(source);
+        Incoming arrival = arrivals.get(source);
         if (arrival == null || !arrival.isOpen(attempt)) {
             return refuse(source, attempt);
         }
@@ -355,7 +355,7 @@ public final class SlotStates {
 
     /** The attempt is void for ever, unless the group has its slots: then it keeps them. Says which. */
     public Outcome refuse(int source, long attempt) {
-        Arrival arrival = arrivals.computeIfAbsent(source, _ -> new Arrival());
+        Incoming arrival = arrivals.computeIfAbsent(source, _ -> new Incoming());
         if (arrival.owned == attempt) {
             return Outcome.OWNED;
         }
@@ -367,7 +367,7 @@ public final class SlotStates {
         return Outcome.REFUSED;
     }
 
-    private void refuse(Arrival arrival) {
+    private void refuse(Incoming arrival) {
         if (arrival.outcome == Outcome.OPEN) {
             left.or(arrival.slots);
             arrival.outcome = Outcome.REFUSED;
@@ -446,16 +446,16 @@ public final class SlotStates {
                 out.writeInt(turns[slot]);
                 slot = end;
             }
-            out.writeBoolean(departure != null);
-            if (departure != null) {
-                out.writeLong(departure.attempt);
-                out.writeInt(departure.target);
-                out.writeInt(departure.turn);
-                write(departure.slots, out);
+            out.writeBoolean(outgoing != null);
+            if (outgoing != null) {
+                out.writeLong(outgoing.attempt);
+                out.writeInt(outgoing.target);
+                out.writeInt(outgoing.turn);
+                write(outgoing.slots, out);
             }
             out.writeInt(arrivals.size());
-            for (Map.Entry<Integer, Arrival> entry : arrivals.entrySet()) {
-                Arrival arrival = entry.getValue();
+            for (Map.Entry<Integer, Incoming> entry : arrivals.entrySet()) {
+                Incoming arrival = entry.getValue();
                 out.writeInt(entry.getKey());
                 out.writeLong(arrival.attempt);
                 out.writeLong(arrival.owned);
@@ -505,9 +505,9 @@ public final class SlotStates {
                 Arrays.fill(turns, slot, end, in.readInt());
                 slot = end;
             }
-            departure = in.readBoolean() ? new Departure(in.readLong(), in.readInt(), in.readInt(), read(in)) : null;
+            outgoing = in.readBoolean() ? new Outgoing(in.readLong(), in.readInt(), in.readInt(), read(in)) : null;
             for (int i = in.readInt(); i > 0; i--) {
-                Arrival arrival = new Arrival();
+                Incoming arrival = new Incoming();
                 arrivals.put(in.readInt(), arrival);
                 arrival.attempt = in.readLong();
                 arrival.owned = in.readLong();
@@ -529,7 +529,7 @@ public final class SlotStates {
     }
 
     /** Says again which slots the group has: it is in use from now on. */
-    public void tell() {
+    public void publish() {
         listener.arrived(this);
     }
 
@@ -537,14 +537,14 @@ public final class SlotStates {
      * Whether states that were seen one after the other, by their groups, are those of one moment as far as slots go:
      * then each key is in one of them.
      */
-    public static boolean areOfOneMoment(Map<Integer, SlotStates> groups) {
+    public static boolean areConsistent(Map<Integer, SlotStates> groups) {
         for (Map.Entry<Integer, SlotStates> of : groups.entrySet()) {
             SlotStates target = of.getValue();
-            if (target.departure != null || target.isReceiving()) {
+            if (target.outgoing != null || target.isReceiving()) {
                 return false;
             }
             for (Map.Entry<Integer, SlotStates> other : groups.entrySet()) {
-                Arrival arrival = target.arrivals.get(other.getKey());
+                Incoming arrival = target.arrivals.get(other.getKey());
                 long owned = arrival == null ? 0 : arrival.owned;
                 if (owned != other.getValue().given.getOrDefault(of.getKey(), 0L)) {
                     return false;
@@ -554,7 +554,7 @@ public final class SlotStates {
         return true;
     }
 
-    /** Those that snapshots hold, see {@link #areOfOneMoment}. */
+    /** Those that snapshots hold, see {@link #areConsistent}. */
     public static boolean fit(SortedMap<Integer, byte[]> snapshots) {
         TreeMap<Integer, SlotStates> groups = new TreeMap<>();
         snapshots.forEach((group, bytes) -> {
@@ -562,6 +562,6 @@ public final class SlotStates {
             states.restore(bytes);
             groups.put(group, states);
         });
-        return areOfOneMoment(groups);
+        return areConsistent(groups);
     }
 }

@@ -63,7 +63,7 @@ public final class WatchMarks {
             this.dueMillis = dueMillis;
         }
 
-        boolean stands(long logMillis) {
+        boolean isValid(long logMillis) {
             return (dueMillis == 0 || dueMillis > logMillis) && logMillis - sinceMillis < AGE_MAX_MILLIS;
         }
     }
@@ -87,7 +87,7 @@ public final class WatchMarks {
     public long watch(int database, byte[] key, int offset, int length, long dueMillis, long logMillis) {
         Key place = new Key(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length)));
         Mark mark = take(place);
-        if (mark == null || !mark.stands(logMillis)) {
+        if (mark == null || !mark.isValid(logMillis)) {
             mark = new Mark(nextId++, dueMillis);
         }
         mark.watchers++;
@@ -101,7 +101,7 @@ public final class WatchMarks {
     /** Whether the key has not changed since {@link #watch} gave this id. */
     public boolean holds(int database, byte[] key, int offset, int length, long id, long logMillis) {
         Mark mark = marks.get(new Key(database, ByteBuffer.wrap(key, offset, length)));
-        return mark != null && mark.id == id && mark.stands(logMillis);
+        return mark != null && mark.id == id && mark.isValid(logMillis);
     }
 
     /** One watcher less; nothing happens if the mark is gone. */

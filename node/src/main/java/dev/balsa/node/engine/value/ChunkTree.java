@@ -202,7 +202,7 @@ final class ChunkTree {
         splitFull();
         Node leaf = leaf();
         int place = places[depth - 1];
-        makeRoom(leaf, place);
+        ensureCapacity(leaf, place);
         leaf.refs[place] = ref;
         leaf.starts[place] = start;
         countsChanged(count);
@@ -267,7 +267,7 @@ final class ChunkTree {
             space.heapChanged(right.heapBytes());
             Node parent = path[level - 1];
             int at = places[level - 1];
-            makeRoom(parent, at + 1);
+            ensureCapacity(parent, at + 1);
             parent.children[at + 1] = right;
             parent.counts[at + 1] = right.sum();
             parent.counts[at] -= right.sum();
@@ -304,7 +304,7 @@ final class ChunkTree {
         places = positions;
     }
 
-    private void makeRoom(Node node, int place) {
+    private void ensureCapacity(Node node, int place) {
         long before = node.heapBytes();
         node.openAt(place);
         space.heapChanged(node.heapBytes() - before);

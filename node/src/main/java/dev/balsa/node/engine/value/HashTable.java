@@ -119,13 +119,13 @@ public final class HashTable {
      * an element at the place.
      */
     public int random(long seed, long size, IntPredicate taken) {
-        Chance chance = new Chance(seed);
+        SplitMix64 random = new SplitMix64(seed);
         if (size <= BUCKET_PLACES) {
-            return inBucket(0, 1L << 32, (int) chance.below(size), taken);
+            return inBucket(0, 1L << 32, (int) random.below(size), taken);
         }
         int bits = 61 - Long.numberOfLeadingZeros(size);
         while (true) {
-            long drawn = chance.next();
+            long drawn = random.next();
             long width = 1L << (32 - bits);
             long from = (drawn >>> (64 - bits)) * width;
             int place = (int) (((drawn & 0xffff_ffffL) * BUCKET_PLACES) >>> 32);

@@ -29,7 +29,7 @@ public final class LargeHash extends LargeValue {
 
     private final HashTable table;
     private final MemorySegment memory;
-    private @Nullable DeadlineHeap deadlines;
+    private @Nullable ExpiryHeap deadlines;
     private long timed; // fields with a deadline
     private @Nullable LeafWalk freeing;
 
@@ -62,7 +62,7 @@ public final class LargeHash extends LargeValue {
     }
 
     /** A field's deadline in milliseconds since 1970, 0 = none. */
-    public long deadline(int field) {
+    public long expireAt(int field) {
         long at = table.elements().restOffset(field);
         return isTimed(at) ? memory.get(LONG, at + 1) : 0;
     }
@@ -73,7 +73,7 @@ public final class LargeHash extends LargeValue {
     }
 
     /** No field dies before this; Long.MAX_VALUE when none has a deadline. */
-    public long nextDeadline() {
+    public long nextExpiry() {
         return deadlines == null || timed == 0 ? Long.MAX_VALUE : deadlines.first();
     }
 
@@ -105,10 +105,10 @@ public final class LargeHash extends LargeValue {
     public boolean put(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
         int old = table.find(name, offset, length);
-        boolean wasTimed = old != 0 && deadline(old) != 0;
+        boolean wasTimed = old != 0 && expireAt(old) != 0;
         int rest = (deadlineMillis == 0 ? 0 : TIMED_BYTES) + (toLength <= NARROW_MAX ? 1 : 5) + toLength;
         int field = old;
-        if (old == 0 || !hasRoom(old, Elements.nameBytes(length) + (long) rest)) {
+        if (old == 0 || !hasCapacity(old, Elements.nameBytes(length) + (long) rest)) {
             field = table.elements().create(space, name, offset, length, rest);
             link(old, field);
         }
@@ -127,12 +127,12 @@ public final class LargeHash extends LargeValue {
         MemorySegment.copy(to, toOffset, memory, BYTE, at + lengthBytes(at), toLength);
         timed += (deadlineMillis != 0 ? 1 : 0) - (wasTimed ? 1 : 0);
         if (deadlineMillis != 0) {
-            noteDeadline(deadlineMillis, ByteHash.of(name, offset, length));
+            noteExpiry(deadlineMillis, ByteHash.of(name, offset, length));
         }
         return old == 0;
     }
 
-    private boolean hasRoom(int field, long bytes) {
+    private boolean hasCapacity(int field, long bytes) {
         return space.changeable(field) && space.capacity(field) == Slabs.capacityFor(bytes);
     }
 
@@ -146,7 +146,7 @@ public final class LargeHash extends LargeValue {
     }
 
     /** Sets or (0) removes the deadline of a field; false if there is no such field. */
-    public boolean setDeadline(byte[] name, int offset, int length, long deadlineMillis) {
+    public boolean setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
         int field = table.find(name, offset, length);
         if (field == 0) {
             return false;
@@ -164,7 +164,7 @@ public final class LargeHash extends LargeValue {
         if (field == 0) {
             return false;
         }
-        timed -= deadline(field) != 0 ? 1 : 0;
+        timed -= expireAt(field) != 0 ? 1 : 0;
         table.remove();
         space.free(field);
         return true;
@@ -172,19 +172,19 @@ public final class LargeHash extends LargeValue {
 
     // -- deadlines ----------------------------------------------------------------------------------------------
 
-    private void noteDeadline(long deadlineMillis, int hash) {
-        DeadlineHeap heap = heap();
+    private void noteExpiry(long deadlineMillis, int hash) {
+        ExpiryHeap heap = heap();
         if (heap.size() > 2 * timed + STALE_MAX) {
             dropHeap();
-            DeadlineHeap anew = heap();
+            ExpiryHeap anew = heap();
             table.forEach(field -> {
-                long deadline = deadline(field);
+                long deadline = expireAt(field);
                 if (deadline != 0) {
                     byte[] name = table.elements().name(ValueSpace.offset(field));
                     anew.add(deadline, ByteHash.of(name, 0, name.length));
                 }
             });
-            space.heapChanged(anew.usedBytes() - new DeadlineHeap().usedBytes());
+            space.heapChanged(anew.usedBytes() - new ExpiryHeap().usedBytes());
             return;
         }
         long before = heap.usedBytes();
@@ -192,9 +192,9 @@ public final class LargeHash extends LargeValue {
         space.heapChanged(heap.usedBytes() - before);
     }
 
-    private DeadlineHeap heap() {
+    private ExpiryHeap heap() {
         if (deadlines == null) {
-            deadlines = new DeadlineHeap();
+            deadlines = new ExpiryHeap();
             space.heapChanged(deadlines.usedBytes());
         }
         return deadlines;
@@ -209,10 +209,10 @@ public final class LargeHash extends LargeValue {
 
     /**
      * Removes fields whose deadline is at most {@code millis}, working through about {@code limit} of them; returns
-     * how much work it was. All are gone when {@link #nextDeadline} is after it.
+     * how much work it was. All are gone when {@link #nextExpiry} is after it.
      */
     public int removeDue(long millis, int limit, Consumer<byte[]> removed) {
-        DeadlineHeap heap = deadlines;
+        ExpiryHeap heap = deadlines;
         int work = 0;
         while (work < limit && heap != null && heap.first() <= millis) {
             int hash = heap.firstHash();
@@ -232,7 +232,7 @@ public final class LargeHash extends LargeValue {
     private int due(int hash, long millis) {
         int[] found = new int[1];
         table.scan(hash & 0xffff_ffffL, 1, field -> {
-            long deadline = deadline(field);
+            long deadline = expireAt(field);
             if (deadline != 0 && deadline <= millis) {
                 found[0] = field;
             }
@@ -263,7 +263,7 @@ public final class LargeHash extends LargeValue {
         table.forEach(field -> {
             byte[] name = table.elements().name(ValueSpace.offset(field));
             byte[] value = value(field, view).copy();
-            twin.put(name, 0, name.length, value, 0, value.length, deadline(field));
+            twin.put(name, 0, name.length, value, 0, value.length, expireAt(field));
         });
         return twin;
     }
@@ -296,7 +296,7 @@ public final class LargeHash extends LargeValue {
             content.bytes(memory, elements.nameOffset(field), elements.nameLength(field));
             value(field, view);
             content.bytes(memory, view.offset(), view.byteLength());
-            content.number(deadline(field));
+            content.number(expireAt(field));
         });
     }
 }

@@ -40,7 +40,7 @@ public final class Prefetch {
     public void finish() {
         for (int i = 0; i < count; i++) {
             long[] leaf = leaves[i];
-            found[i] = leaf == null ? 0 : SlotTable.home(leaf, hashes[i]);
+            found[i] = leaf == null ? 0 : SlotTable.homeIndex(leaf, hashes[i]);
         }
         for (int i = 0; i < count; i++) {
             long[] leaf = leaves[i];

@@ -444,7 +444,7 @@ public final class QuickList extends LargeValue {
         long at = open(0, 0, limit);
         long p = entry(at, within);
         int bytes = (int) (pack.end(at) - p);
-        int ref = space.allocate(room(Listpack.EMPTY_BYTES + bytes, limit));
+        int ref = space.allocate(capacityFor(Listpack.EMPTY_BYTES + bytes, limit));
         long to = ValueSpace.offset(ref);
         pack.init(to);
         pack.insertEntries(to, pack.end(to), pack.memory(), p, bytes, count - within);
@@ -513,7 +513,7 @@ public final class QuickList extends LargeValue {
         }
         int into = changeable && needed <= capacity
                 ? ref
-                : space.allocate(before + behind == 0 ? needed : room(needed, limit));
+                : space.allocate(before + behind == 0 ? needed : capacityFor(needed, limit));
         // Most of what is free goes to the side that grows: moving is rare then.
         long free = space.capacity(into) - needed;
         long newStart = before == 0 ? 0 : before + free - free / 8;
@@ -526,7 +526,7 @@ public final class QuickList extends LargeValue {
     }
 
     /** How large a blob to take for a chunk that may grow on. */
-    private static int room(int needed, int limit) {
+    private static int capacityFor(int needed, int limit) {
         int full = limitBytes(limit);
         return needed >= full ? needed : Math.min(full, Math.max(SMALLEST_BLOB_BYTES, needed + needed / 2));
     }

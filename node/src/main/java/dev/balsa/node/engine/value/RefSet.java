@@ -37,7 +37,7 @@ final class RefSet {
         int gap = placeOf(ref);
         for (int i = (gap + 1) & mask; places[i] != 0; i = (i + 1) & mask) {
             // It may move to the gap unless its home lies behind the gap.
-            if (((i - home(places[i])) & mask) >= ((i - gap) & mask)) {
+            if (((i - homeIndex(places[i])) & mask) >= ((i - gap) & mask)) {
                 places[gap] = places[i];
                 gap = i;
             }
@@ -49,14 +49,14 @@ final class RefSet {
 
     /** Where it is, or the free place where it would be. */
     private int placeOf(int ref) {
-        int i = home(ref);
+        int i = homeIndex(ref);
         while (places[i] != 0 && places[i] != ref) {
             i = (i + 1) & (places.length - 1);
         }
         return i;
     }
 
-    private int home(int ref) {
+    private int homeIndex(int ref) {
         return ref * 0x9E37_79B9 >>> Integer.numberOfLeadingZeros(places.length - 1);
     }
 

@@ -166,7 +166,7 @@ public final class SlotTable {
             return 0;
         }
         long wanted = hash & 0xffff_ffffL;
-        int i = home(leaf[SHAPE], wanted);
+        int i = homeIndex(leaf[SHAPE], wanted);
         for (; i < leaf.length; i++) {
             long entry = leaf[i];
             long hashThere = entry >>> 32;
@@ -223,7 +223,7 @@ public final class SlotTable {
         long[] leaf = writable(epoch, shared);
         long shape = leaf[SHAPE];
         int after = atIndex + 1;
-        while (after < leaf.length && leaf[after] != 0 && home(shape, leaf[after] >>> 32) < after) {
+        while (after < leaf.length && leaf[after] != 0 && homeIndex(shape, leaf[after] >>> 32) < after) {
             after++;
         }
         System.arraycopy(leaf, atIndex + 1, leaf, atIndex, after - atIndex - 1);
@@ -266,13 +266,13 @@ public final class SlotTable {
     }
 
     /** Index at which the search for a hash begins. */
-    static int home(long[] leaf, int hash) {
-        return home(leaf[SHAPE], hash & 0xffff_ffffL);
+    static int homeIndex(long[] leaf, int hash) {
+        return homeIndex(leaf[SHAPE], hash & 0xffff_ffffL);
     }
 
     /** Index of the first entry of a leaf whose hash is at least {@code hash}, or {@link #end}. */
     public static int lowerBound(long[] leaf, long hash) {
-        int i = home(leaf[SHAPE], hash);
+        int i = homeIndex(leaf[SHAPE], hash);
         // Entries before the home position of a hash are smaller than it: each lies at or behind its own.
         while (i < leaf.length && (leaf[i] == 0 || leaf[i] >>> 32 < hash)) {
             i++;
@@ -318,7 +318,7 @@ public final class SlotTable {
         return (int) leaf[SHAPE] >>> 24;
     }
 
-    private static int home(long shape, long hash) {
+    private static int homeIndex(long shape, long hash) {
         int depth = (int) shape >>> 24;
         return FIRST + (int) ((((hash << depth) & 0xffff_ffffL) * (shape >>> 32)) >>> 32);
     }
@@ -333,7 +333,7 @@ public final class SlotTable {
         leaf[EPOCH] = epoch;
         leaves[atSlot] = leaf;
         usedBytes += leafBytes(leaf);
-        atIndex = home(leaf[SHAPE], atHash & 0xffff_ffffL);
+        atIndex = homeIndex(leaf[SHAPE], atHash & 0xffff_ffffL);
         return leaf;
     }
 
@@ -534,7 +534,7 @@ public final class SlotTable {
         long shape = (long) capacity << 32 | (long) depth << 24 | (to - from);
         int last = FIRST - 1;
         for (int i = from; i < to; i++) {
-            last = Math.max(last + 1, home(shape, entries[i] >>> 32));
+            last = Math.max(last + 1, homeIndex(shape, entries[i] >>> 32));
         }
         // The tail takes what runs over the last home position. Equal hashes may make it long; then only it grows.
         int over = Math.max(0, last + 1 - FIRST - capacity);
@@ -544,7 +544,7 @@ public final class SlotTable {
         leaf[EPOCH] = epoch;
         int at = FIRST - 1;
         for (int i = from; i < to; i++) {
-            at = Math.max(at + 1, home(shape, entries[i] >>> 32));
+            at = Math.max(at + 1, homeIndex(shape, entries[i] >>> 32));
             leaf[at] = entries[i];
         }
         return leaf;

@@ -144,7 +144,7 @@ public final class StreamGroup {
 
     /** The {@code i}-th consumer by name. */
     public StreamConsumer consumer(int i) {
-        return numbered(order[i]);
+        return consumerAt(order[i]);
     }
 
     /** Where a consumer stands by name, or minus one minus where it would stand. */
@@ -192,7 +192,7 @@ public final class StreamGroup {
     }
 
     private StreamConsumer forWrite(int number) {
-        StreamConsumer consumer = numbered(number);
+        StreamConsumer consumer = consumerAt(number);
         if (space.mustCopy(consumer.epoch)) {
             consumer = consumer.fork(space);
             byNumber[number] = consumer;
@@ -200,7 +200,7 @@ public final class StreamGroup {
         return consumer;
     }
 
-    private StreamConsumer numbered(int number) {
+    private StreamConsumer consumerAt(int number) {
         StreamConsumer consumer = byNumber[number];
         if (consumer == null) {
             throw new IllegalStateException("No consumer has number " + number);
@@ -227,7 +227,7 @@ public final class StreamGroup {
 
     /** Returns the name of the consumer that has a pending entry; it is empty if the entry is released. */
     public byte[] ownerName(long place) {
-        return isReleased(place) ? new byte[0] : numbered((int) pending.get(place, CONSUMER)).name();
+        return isReleased(place) ? new byte[0] : consumerAt((int) pending.get(place, CONSUMER)).name();
     }
 
     /** Whether a pending entry belongs to no consumer, so that any consumer may claim it at once. */

@@ -155,7 +155,7 @@ final class StreamNodes {
     private void begin(long ms, long seq, StreamFields fields, long before) {
         int ref = space.allocate(nodeBytes(fields));
         if (before != IdMap.NONE) {
-            trimRoom(before);
+            trimCapacity(before);
         }
         blobBytes += space.capacity(ref);
         map.set(map.insert(ms, seq), 0, ref);
@@ -286,7 +286,7 @@ final class StreamNodes {
     }
 
     /** Gives back what the last node kept for entries to come. */
-    private void trimRoom(long place) {
+    private void trimCapacity(long place) {
         int ref = (int) map.get(place, 0);
         int bytes = lp.bytes(ValueSpace.offset(ref));
         if (Slabs.capacityFor(bytes) < space.capacity(ref)) {

@@ -35,14 +35,14 @@ public final class ValueSpace {
     private int epoch = 1;
     private boolean viewOpen;
     private long heapBytes;
-    private long heldBackBytes;
+    private long deferredBytes;
 
     // Of one value: who reads it, what was allocated since the last of them began, and what is freed after they end.
     private int readers;
     private RefSet fresh = new RefSet();
-    private int[] heldBack = {};
-    private int heldBackCount;
-    private long ownHeldBackBytes;
+    private int[] deferred = {};
+    private int deferredCount;
+    private long ownDeferredBytes;
 
     /** Takes blobs that are not freed at once. */
     @FunctionalInterface
@@ -88,26 +88,26 @@ public final class ValueSpace {
     public void readDone() {
         if (--readers == 0) {
             fresh = new RefSet();
-            frees.inSlices(heldBack, heldBackCount);
-            heldBack = new int[] {};
-            heldBackCount = 0;
-            whole.heldBackBytes -= ownHeldBackBytes;
-            ownHeldBackBytes = 0;
+            frees.inSlices(deferred, deferredCount);
+            deferred = new int[] {};
+            deferredCount = 0;
+            whole.deferredBytes -= ownDeferredBytes;
+            ownDeferredBytes = 0;
         }
     }
 
     /** Bytes of blobs that would be free without readers of values. */
-    public long heldBackBytes() {
-        return whole.heldBackBytes;
+    public long deferredBytes() {
+        return whole.deferredBytes;
     }
 
     private void holdBack(int ref) {
-        if (heldBackCount == heldBack.length) {
-            heldBack = Arrays.copyOf(heldBack, Math.max(64, heldBackCount * 2));
+        if (deferredCount == deferred.length) {
+            deferred = Arrays.copyOf(deferred, Math.max(64, deferredCount * 2));
         }
-        heldBack[heldBackCount++] = ref;
-        ownHeldBackBytes += slabs.capacity(ref);
-        whole.heldBackBytes += slabs.capacity(ref);
+        deferred[deferredCount++] = ref;
+        ownDeferredBytes += slabs.capacity(ref);
+        whole.deferredBytes += slabs.capacity(ref);
     }
 
     // -- blobs --------------------------------------------------------------------------------------------------

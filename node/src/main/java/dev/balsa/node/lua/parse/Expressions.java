@@ -347,7 +347,7 @@ final class Expressions {
         boolean open = end != null && end.key() == null && end.value().isMulti();
         int table = out.reserve(1);
         out.at(e.line());
-        out.emit(Op.TABLE, table, room(open ? elements - 1 : elements), room(nodes));
+        out.emit(Op.TABLE, table, capacityFor(open ? elements - 1 : elements), capacityFor(nodes));
         int stored = 0;
         int pending = 0;
         for (Expr.Item item : e.items()) {
@@ -382,7 +382,7 @@ final class Expressions {
     }
 
     /** For how many C makes room: its instruction has three bits and an exponent for them. */
-    private static int room(int count) {
+    private static int capacityFor(int count) {
         int exponent = 0;
         int bits = count;
         while (bits >= 16) {

@@ -194,7 +194,7 @@ final class Parser {
 
     private void hide(int pending) {
         for (String hidden : List.of("(for a)", "(for b)", "(for c)")) {
-            scope.checkRoom(pending);
+            scope.checkCapacity(pending);
             scope.declare(new Local(hidden));
         }
     }
@@ -207,7 +207,7 @@ final class Parser {
         Expr step = accept(Token.COMMA) ? expression() : null;
         hide(0);
         expect(Token.DO);
-        scope.checkRoom(0);
+        scope.checkCapacity(0);
         Local variable = scope.declare(new Local(name.toString()));
         return new Statement.NumericFor(variable, first, last, step, block(), line);
     }
@@ -216,7 +216,7 @@ final class Parser {
         List<Local> variables = new ArrayList<>();
         variables.add(new Local(first.toString()));
         while (accept(Token.COMMA)) {
-            scope.checkRoom(variables.size());
+            scope.checkCapacity(variables.size());
             variables.add(new Local(name().toString()));
         }
         expect(Token.IN);
@@ -250,7 +250,7 @@ final class Parser {
     }
 
     private Statement localFunction() {
-        scope.checkRoom(0);
+        scope.checkCapacity(0);
         Local local = new Local(name().toString());
         scope.declare(local);
         Expr.Function function = function(false, lexer.line());
@@ -260,7 +260,7 @@ final class Parser {
     private Statement localStatement() {
         List<Local> locals = new ArrayList<>();
         do {
-            scope.checkRoom(locals.size());
+            scope.checkCapacity(locals.size());
             locals.add(new Local(name().toString()));
         } while (accept(Token.COMMA));
         List<Expr> values = accept(Token.ASSIGN) ? expressions() : List.of();
@@ -507,7 +507,7 @@ final class Parser {
                 if (accept(Token.DOTS)) {
                     scope.makeVariadic();
                 } else if (token() == Token.NAME) {
-                    scope.checkRoom(0);
+                    scope.checkCapacity(0);
                     parameters.add(scope.declare(new Local(name().toString())));
                 } else {
                     throw lexer.error("<name> or '...' expected");

@@ -75,7 +75,7 @@ final class Scope {
     }
 
     /** Raises the error of one local too many; {@code pending} are declared but not alive yet. */
-    void checkRoom(int pending) {
+    void checkCapacity(int pending) {
         if (active.size() + pending + 1 > LOCALS_MAX) {
             throw limit(LOCALS_MAX, "local variables");
         }

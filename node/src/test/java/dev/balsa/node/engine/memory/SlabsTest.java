@@ -152,7 +152,7 @@ class SlabsTest {
                     })
                     .isInstanceOf(OutOfSpaceException.class);
             assertThat(refs.size()).isGreaterThan(900);
-            assertThat(slabs.roomBytes()).isZero();
+            assertThat(slabs.freeBytes()).isZero();
             refs.forEach(slabs::free);
             int ref = slabs.allocate(900_000);
             slabs.free(ref);

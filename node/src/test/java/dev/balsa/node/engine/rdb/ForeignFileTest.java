@@ -25,7 +25,7 @@ class ForeignFileTest {
     /** The id of a module's type: nine letters of 6 bits and a version. */
     private static final long MODULE = 0x1234_5678_9abc_dc01L;
 
-    private final List<String> mended = new ArrayList<>();
+    private final List<String> repaired = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -53,7 +53,7 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(file)) {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
-        assertThat(mended).hasSize(8)
+        assertThat(repaired).hasSize(8)
                 .allMatch(line -> line.matches("key 'nothing \\d+' holds nothing and is left out"));
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
             assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Heard())).isInstanceOf(RdbException.class);
@@ -70,7 +70,7 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(file("REDIS0010", beside))) {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
         }
-        assertThat(mended).singleElement().asString().contains("the module ");
+        assertThat(repaired).singleElement().asString().contains("the module ");
         Path keys = file("REDIS0010", out -> {
             for (int i = 0; i < 7; i++) {
                 out.writeByte(RdbFormat.TYPE_MODULE);
@@ -100,7 +100,7 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(valkey)) {
             byte[] key = "hash".getBytes(StandardCharsets.US_ASCII);
             int ref = keyspace.database(0).find(key, 0, key.length);
-            assertThat(keyspace.database(0).entry(ref).hasFieldDeadlines()).isTrue();
+            assertThat(keyspace.database(0).entry(ref).hasFieldExpiry()).isTrue();
         }
         try (Keyspace keyspace = load(file("REDIS0099", out -> string(out, "plain")))) {
             assertThat(keyspace.database(0).size()).isEqualTo(1);
@@ -172,7 +172,7 @@ class ForeignFileTest {
         try (Keyspace keyspace = load(file("REDIS0013", keys))) {
             assertThat(keyspace.database(0).size()).isEqualTo(2);
         }
-        assertThat(mended).singleElement().asString().contains("metadata");
+        assertThat(repaired).singleElement().asString().contains("metadata");
         assertThatThrownBy(() -> load(file("VALKEY080", keys))).hasMessageContaining("unknown kind of entry: 243");
     }
 
@@ -223,7 +223,7 @@ class ForeignFileTest {
     }
 
     private Keyspace load(Path file) throws IOException {
-        mended.clear();
+        repaired.clear();
         Keyspace keyspace = new Keyspace(16, 1L << 30);
         try (FileChannel channel = FileChannel.open(file)) {
             RdbReader.loadForeign(channel, keyspace, new Heard());
@@ -242,8 +242,8 @@ class ForeignFileTest {
         public void moved(long bytes, long keys) {}
 
         @Override
-        public void mended(String what) {
-            mended.add(what);
+        public void repaired(String what) {
+            repaired.add(what);
         }
     }
 }

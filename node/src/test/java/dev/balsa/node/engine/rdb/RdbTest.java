@@ -54,7 +54,7 @@ class RdbTest {
 
                 assertThat(keys).isEqualTo(digest.keys());
                 assertThat(digest(loaded)).isEqualTo(digest);
-                assertThat(loaded.database(3).sizeWithDeadline()).isEqualTo(keyspace.database(3).sizeWithDeadline());
+                assertThat(loaded.database(3).sizeWithExpiry()).isEqualTo(keyspace.database(3).sizeWithExpiry());
                 assertThat(heard.fields.get("balsa-index")).isEqualTo(new byte[] {0, -1, 10, 13});
                 assertThat(heard.fields.get("ctime")).asString(StandardCharsets.US_ASCII).isEqualTo("1700000000");
             }
@@ -73,7 +73,7 @@ class RdbTest {
             assertThat(digest(keyspace)).isEqualTo(before);
             database.setRange(key, 0, key.length, 0, bytes("7"), 0, 1);
             assertThat(digest(keyspace)).isEqualTo(asNumber);
-            database.setDeadline(key, 0, key.length, NOW + 1);
+            database.setExpiry(key, 0, key.length, NOW + 1);
             assertThat(digest(keyspace)).isNotEqualTo(asNumber);
             keyspace.swap(0, 1);
             assertThat(digest(keyspace)).isNotEqualTo(asNumber);
@@ -175,7 +175,7 @@ class RdbTest {
         try (Keyspace keyspace = keyspace()) {
             assertThat(RdbReader.load(write(out.toByteArray()), keyspace, new Fields())).isEqualTo(1);
             int ref = keyspace.database(2).find(bytes("key"), 0, 3);
-            assertThat(keyspace.database(2).deadlineMillis(ref)).isEqualTo(0x7000_0000L * 1000);
+            assertThat(keyspace.database(2).expireAtMillis(ref)).isEqualTo(0x7000_0000L * 1000);
         }
     }
 

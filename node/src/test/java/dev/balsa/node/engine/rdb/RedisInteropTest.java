@@ -64,7 +64,7 @@ class RedisInteropTest {
                 try (Snapshot snapshot = keyspace.snapshot()) {
                     RdbWriter.save(snapshot, second.resolve("dump.rdb"), compressed ? options.withCompression() : options);
                 }
-                assertThat(keyspace.database(2).sizeWithDeadline()).isPositive();
+                assertThat(keyspace.database(2).sizeWithExpiry()).isPositive();
             }
             check(second.resolve("dump.rdb"));
             try (Redis redis = start(second, "no")) {
@@ -99,7 +99,7 @@ class RedisInteropTest {
                     assertThat(redis.call("GET", key)).isEqualTo(RdbTest.value(database, key));
                     byte[] k = RdbTest.bytes(key);
                     int ref = database.find(k, 0, k.length);
-                    long deadline = database.deadlineMillis(ref);
+                    long deadline = database.expireAtMillis(ref);
                     assertThat(redis.call("PEXPIRETIME", key)).isEqualTo(Long.toString(deadline == 0 ? -1 : deadline));
                     assertThat(redis.call("OBJECT", "ENCODING", key)).isEqualTo(database.encoding(ref));
                     byte[] theirs = RdbTest.bytes(redis.call("DUMP", key));

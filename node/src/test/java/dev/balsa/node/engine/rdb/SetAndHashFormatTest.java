@@ -129,7 +129,7 @@ class SetAndHashFormatTest {
                     } else {
                         hashes.put(name, 0, name.length, value, 0, value.length);
                         if (kind >= 4 && i % 2 == 0) {
-                            hashes.setDeadline(name, 0, name.length, 10_000 + i % 7);
+                            hashes.setExpiry(name, 0, name.length, 10_000 + i % 7);
                         }
                     }
                 }
@@ -159,7 +159,7 @@ class SetAndHashFormatTest {
                 db.hashes().forEach(ref, (field, _) -> names.add(field.copy()));
                 for (byte[] name : names) {
                     assertThat(db.hashes().find(ref, name, 0, name.length)).isTrue();
-                    String deadline = timed ? "@" + db.hashes().deadline() : "";
+                    String deadline = timed ? "@" + db.hashes().expireAt() : "";
                     elements.add(text(name) + "=" + text(db.hashes().value().copy()) + deadline);
                 }
                 assertThat((long) names.size()).isEqualTo(db.hashes().size(ref));

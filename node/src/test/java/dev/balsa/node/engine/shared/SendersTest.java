@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 class SendersTest {
     private static final long MINUTE = 60_000;
 
-    private final Senders senders = new Senders();
+    private final SessionTable senders = new SessionTable();
 
-    private static void ran(Senders in, long id, long number, String reply, long millis) {
+    private static void ran(SessionTable in, long id, long number, String reply, long millis) {
         byte[] bytes = reply.getBytes(ISO_8859_1);
         Objects.requireNonNull(in.find(id)).ran(number, bytes, bytes.length, millis);
     }
 
     /** What RESUME says; number 0 is what it has forgotten. */
-    private static Map<Long, String> resumed(Senders of, long id, long from) {
+    private static Map<Long, String> resumed(SessionTable of, long id, long from) {
         Map<Long, String> known = new TreeMap<>();
         long forgotten = of.resume(id, from, 0,
                 (number, reply) -> known.put(number, reply == null ? "lost" : new String(reply, ISO_8859_1)));
@@ -53,7 +53,7 @@ class SendersTest {
         for (int number = 1; number <= 3; number++) {
             ran(senders, 7, number, ":" + number, 0);
             ran(senders, 8, number, ":" + number, 0);
-            Objects.requireNonNull(senders.find(7)).heard(1);
+            Objects.requireNonNull(senders.find(7)).acknowledge(1);
         }
         assertThat(resumed(senders, 7, 1)).isEqualTo(Map.of(0L, "1", 2L, ":2", 3L, ":3"));
         assertThat(resumed(senders, 8, 1)).isEqualTo(Map.of(0L, "2", 3L, ":3"));
@@ -61,12 +61,14 @@ class SendersTest {
 
     @Test
     void the_digest_has_which_writes_have_run_and_not_their_replies() {
-        Senders other = new Senders();
+        SessionTable other = new SessionTable();
         assertThat(senders.open(7, 2, 0) && other.open(7, 2, 0)).isTrue();
         ran(senders, 7, 1, ":1", 0);
-        assertThat(Senders.withoutReplies(senders.toBytes())).isNotEqualTo(Senders.withoutReplies(other.toBytes()));
+        assertThat(SessionTable.withoutReplies(senders.toBytes()))
+                .isNotEqualTo(SessionTable.withoutReplies(other.toBytes()));
         ran(other, 7, 1, ":22", 0);
-        assertThat(Senders.withoutReplies(senders.toBytes())).isEqualTo(Senders.withoutReplies(other.toBytes()));
+        assertThat(SessionTable.withoutReplies(senders.toBytes()))
+                .isEqualTo(SessionTable.withoutReplies(other.toBytes()));
     }
 
     @Test
@@ -79,7 +81,7 @@ class SendersTest {
             }
             senders.waits(id, Objects.requireNonNull(senders.find(id)), 30_000);
         }
-        Senders restored = new Senders();
+        SessionTable restored = new SessionTable();
         restored.restore(senders.toBytes());
         assertThat(restored.seen()).isTrue();
         assertThat(restored.toBytes()).isEqualTo(senders.toBytes());
@@ -90,7 +92,7 @@ class SendersTest {
             ran(restored, id, 20_000, ":5", 0);
             assertThat(resumed(restored, id, 0)).isEqualTo(resumed(senders, id, 0)).containsEntry(20_000L, ":5");
         }
-        assertThat(new Senders().toBytes()).isEmpty();
+        assertThat(new SessionTable().toBytes()).isEmpty();
     }
 
     @Test

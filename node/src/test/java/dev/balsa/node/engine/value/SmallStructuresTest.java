@@ -49,7 +49,7 @@ class SmallStructuresTest {
 
     @Test
     void the_heap_gives_deadlines_in_their_order_with_the_hashes_that_belong_to_them() {
-        DeadlineHeap heap = new DeadlineHeap();
+        ExpiryHeap heap = new ExpiryHeap();
         PriorityQueue<Long> model = new PriorityQueue<>();
         for (int step = 0; step < 20_000; step++) {
             if (random.nextInt(step / 10_000 + 2) == 0) {

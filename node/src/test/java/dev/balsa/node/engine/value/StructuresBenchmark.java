@@ -54,7 +54,7 @@ public class StructuresBenchmark {
     private final QuickList list = new QuickList(space);
     private final Stream stream = new Stream(space);
     private final IdMap ids = new IdMap(space, 2);
-    private final DeadlineHeap deadlines = new DeadlineHeap();
+    private final ExpiryHeap deadlines = new ExpiryHeap();
     private final RefSet refs = new RefSet();
     private final CountedTree.Cursor cursor = new CountedTree.Cursor();
     private final MemorySegment memory = slabs.memory();

@@ -54,6 +54,6 @@ final class CommittedHere implements RingGuard.Allowed {
             }
             bytes += entry.getData().remaining();
         }
-        return machine.hasRoom(ENTRIES_MAX, bytes);
+        return machine.hasCapacity(ENTRIES_MAX, bytes);
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * This one takes what waits in all logs and syncs it at once, by a {@link Journal}.
  *
  * <p>Only short entries, which are most: long ones, cuts and all else are left to JRaft's threads. So is everything
- * while this thread waits for the disk ({@link Member#look}), and as long as there is one group only.
+ * while this thread waits for the disk ({@link Member#tick}), and as long as there is one group only.
  *
  * <p>Thread-safe.
  */
@@ -145,7 +145,7 @@ public final class LogThread implements AutoCloseable {
         }
 
         /** Called each second. If this thread has not come back from the disk since, JRaft's does the work. */
-        void look() {
+        void tick() {
             long now = steps;
             held = (now & 1) == 1 && now == stepsBefore;
             stepsBefore = now;
@@ -180,7 +180,7 @@ public final class LogThread implements AutoCloseable {
                 steps = ++step;
                 long due = journal.due();
                 if (due > 0) {
-                    workers.execute(() -> settle(due));
+                    workers.execute(() -> finishDue(due));
                 }
             }
         } catch (RuntimeException | Error e) {
@@ -236,9 +236,9 @@ public final class LogThread implements AutoCloseable {
         }
     }
 
-    private void settle(long due) {
+    private void finishDue(long due) {
         try {
-            journal.settle(due);
+            journal.checkpoint(due);
         } catch (IOException e) {
             LOG.warn("The journal keeps what it has, because a log could not be synced: {}", e.toString());
         }

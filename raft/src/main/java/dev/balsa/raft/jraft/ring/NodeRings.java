@@ -114,7 +114,7 @@ public final class NodeRings {
      */
     public @Nullable String stuck(int looksMax) {
         if (shared != null) {
-            shared.look();
+            shared.tick();
         }
         // Both are asked each time: they count.
         boolean logStuck = log.stuck() > looksMax;

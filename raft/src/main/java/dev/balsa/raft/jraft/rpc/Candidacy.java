@@ -26,7 +26,7 @@ final class Candidacy {
     }
 
     /** Whether it may ask for a vote now. */
-    synchronized boolean stands(long nowNanos) {
+    synchronized boolean mayCampaign(long nowNanos) {
         if (!behind.getAsBoolean()) {
             return true;
         }

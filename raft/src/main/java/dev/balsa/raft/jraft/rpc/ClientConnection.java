@@ -18,7 +18,7 @@ final class ClientConnection extends FrameDecoder {
     private static final int CHECKS_PER_SILENCE = 4;
 
     private final RaftRpc rpc;
-    private final Peer peer;
+    private final RpcPeer peer;
     private final Handshake handshake;
     private @Nullable ChannelHandlerContext context;
     private boolean challenged;
@@ -26,7 +26,7 @@ final class ClientConnection extends FrameDecoder {
     private int silentChecks;
     private @Nullable Throwable cause;
 
-    ClientConnection(RaftRpc rpc, Peer peer) {
+    ClientConnection(RaftRpc rpc, RpcPeer peer) {
         this.rpc = rpc;
         this.peer = peer;
         this.handshake = new Handshake(rpc.config());
@@ -56,7 +56,7 @@ final class ClientConnection extends FrameDecoder {
         if (up) {
             switch (kind) {
                 case Frames.REPLY, Frames.ERROR -> peer.onReply(kind, callId, type, in, bodyBytes);
-                case Frames.CONFIRMED -> peer.onConfirmation(callId, type == 1);
+                case Frames.CONFIRMED -> peer.onReadIndexReply(callId, type == 1);
                 case Frames.PONG -> {}
                 default -> throw new CorruptedFrameException("a server sent a frame of kind " + kind);
             }
@@ -89,7 +89,7 @@ final class ClientConnection extends FrameDecoder {
         if (!ctx.channel().isActive()) {
             return;
         }
-        silentChecks = heardSinceLastCall() ? 0 : silentChecks + 1;
+        silentChecks = receivedSinceLastCall() ? 0 : silentChecks + 1;
         if (silentChecks > CHECKS_PER_SILENCE) {
             fail(ctx, new IOException("nothing heard for silenceMaxMillis"));
             return;

@@ -23,7 +23,7 @@ final class Connector {
     }
 
     /** Starts an attempt; the peer hears {@code onUp} or {@code onDown} on its loop. Names are looked up elsewhere. */
-    void connect(Peer peer) {
+    void connect(RpcPeer peer) {
         Endpoint endpoint = peer.endpoint();
         if (NetUtil.isValidIpV4Address(endpoint.getIp()) || NetUtil.isValidIpV6Address(endpoint.getIp())) {
             connect(peer, new InetSocketAddress(endpoint.getIp(), endpoint.getPort()));
@@ -40,7 +40,7 @@ final class Connector {
         });
     }
 
-    private void connect(Peer peer, InetSocketAddress address) {
+    private void connect(RpcPeer peer, InetSocketAddress address) {
         if (address.isUnresolved()) {
             peer.onDown(null, new UnknownHostException(
                     "no host has the name " + address.getHostString() + " yet, it is tried again"));

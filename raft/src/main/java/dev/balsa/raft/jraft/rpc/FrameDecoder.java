@@ -42,7 +42,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
     }
 
     /** Whether anything has arrived since the last call. */
-    final boolean heardSinceLastCall() {
+    final boolean receivedSinceLastCall() {
         boolean result = heard;
         heard = false;
         return result;

@@ -29,7 +29,7 @@ final class Frames {
     static final byte CHALLENGE = 7;
     static final byte PROOF = 8;
     static final byte WELCOME = 9;
-    /** Asks whether the term is still the receiver's; see {@link TermWitness}. */
+    /** Asks whether the term is still the receiver's; see {@link TermSource}. */
     static final byte CONFIRM = 10;
     static final byte CONFIRMED = 11;
 

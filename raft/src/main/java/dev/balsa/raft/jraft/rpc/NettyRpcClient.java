@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Raft node's view of the process's connections. Thread-safe: it only passes on to {@link Peer}. Shutting it down
- * leaves the connections to the other nodes of the process.
+ * One Raft node's view of the process's connections. Thread-safe: it only passes on to {@link RpcPeer}. Shutting it
+ * down leaves the connections to the other nodes of the process.
  */
 public final class NettyRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
@@ -97,13 +97,13 @@ public final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Whether a request is worth sending; see {@link Peer#ask}. Also true while the first attempt to connect is under
-     * way: JRaft asks under NodeImpl's write lock and must not be made to wait, and a false here costs an election
-     * round.
+     * Whether a request is worth sending; see {@link RpcPeer#ask}. Also true while the first attempt to connect is
+     * under way: JRaft asks under NodeImpl's write lock and must not be made to wait, and a false here costs an
+     * election round.
      */
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        Peer peer = rpc().peer(endpoint);
+        RpcPeer peer = rpc().peer(endpoint);
         return createIfAbsent ? peer.ask() : peer.isReady();
     }
 
@@ -142,7 +142,7 @@ public final class NettyRpcClient implements RpcClient {
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        Peer peer = rpc().peer(endpoint);
+        RpcPeer peer = rpc().peer(endpoint);
         if (request instanceof PingRequest && !peer.isReady()) {
             return peer.ask() ? OK : NOT_CONNECTED;
         }
@@ -184,9 +184,9 @@ public final class NettyRpcClient implements RpcClient {
         if (closed) {
             throw new ConnectionFailureException("client is shut down");
         }
-        Peer peer = rpc().peer(endpoint);
+        RpcPeer peer = rpc().peer(endpoint);
         long now = System.nanoTime();
-        if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.stands(now)) {
+        if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
             throw new RemotingException("this member is still applying its log, and lets others stand first");
         }
         InvokeCallback answer = callback;
@@ -202,7 +202,7 @@ public final class NettyRpcClient implements RpcClient {
                 callback.complete(reply, error);
             };
         }
-        Call call = new Call(peer, type, type.repliesOnLoop(), answer,
+        RpcCall call = new RpcCall(peer, type, type.repliesOnLoop(), answer,
                 now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + backlogMillis));
         call.overtakes = request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0
                 && !append.hasData();

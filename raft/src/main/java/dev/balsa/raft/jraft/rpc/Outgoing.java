@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame on its way out, and a link of the {@link Outbox} it waits in.
+ * A frame on its way out, and a link of the {@link FrameQueue} it waits in.
  *
  * <p>Filled by one thread, then owned by the outbox, then by the connection's loop. A message is serialized on the
  * loop: a request may live in a buffer that JRaft reuses once the call's callback has run, and only the loop knows

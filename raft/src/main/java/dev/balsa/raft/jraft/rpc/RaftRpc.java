@@ -43,11 +43,11 @@ public final class RaftRpc implements AutoCloseable {
     private final byte[] processId = Handshake.newProcessId();
     private final RpcStats stats = new RpcStats();
     private final Map<EventLoop, TimeoutWheel> wheels = new ConcurrentHashMap<>();
-    private final Map<Endpoint, Peer> peers = new ConcurrentHashMap<>();
+    private final Map<Endpoint, RpcPeer> peers = new ConcurrentHashMap<>();
     private final List<NettyRpcClient> clients = new CopyOnWriteArrayList<>();
     private final List<NettyRpcServer> servers = new CopyOnWriteArrayList<>();
-    private volatile TermWitness witness = (group, term) -> false;
-    private volatile Whereabouts whereabouts = Whereabouts.UNMOVED;
+    private volatile TermSource termSource = (group, term) -> false;
+    private volatile MemberLocator memberLocator = MemberLocator.UNMOVED;
     private volatile boolean metItself;
     private volatile boolean closed;
 
@@ -115,12 +115,12 @@ public final class RaftRpc implements AutoCloseable {
     }
 
     /** Who answers the questions of leaders whether their term is still this process's. */
-    public void witness(TermWitness newWitness) {
-        witness = newWitness;
+    public void termSource(TermSource source) {
+        termSource = source;
     }
 
-    public void whereabouts(Whereabouts newWhereabouts) {
-        whereabouts = newWhereabouts;
+    public void memberLocator(MemberLocator locator) {
+        memberLocator = locator;
     }
 
     /** Whom JRaft names by this endpoint was found elsewhere: there may be a connection already. */
@@ -139,25 +139,25 @@ public final class RaftRpc implements AutoCloseable {
         }
     }
 
-    TermWitness witness() {
-        return witness;
+    TermSource termSource() {
+        return termSource;
     }
 
     /**
      * Asks an endpoint whether its replica of a group is in that term at some moment after this call. The callback gets
-     * a Boolean or an error, on a loop; see {@link TermWitness} for what a yes proves.
+     * a Boolean or an error, on a loop; see {@link TermSource} for what a yes proves.
      *
      * @param question made by {@link #question}
      * @throws RemotingException if there is no connection, or too much is outstanding; the callback does not run then
      */
     public void confirm(Endpoint endpoint, byte[] question, InvokeCallback callback, int timeoutMillis)
             throws RemotingException {
-        Peer peer = peer(endpoint);
+        RpcPeer peer = peer(endpoint);
         if (!peer.isReady()) {
             var _ = peer.ask();
             throw new ConnectionFailureException("no connection to " + endpoint);
         }
-        Call call = new Call(peer, "CONFIRM", true, callback,
+        RpcCall call = new RpcCall(peer, "CONFIRM", true, callback,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         call.carryBytes(Frames.CONFIRM, question);
         peer.send(call);
@@ -177,7 +177,7 @@ public final class RaftRpc implements AutoCloseable {
     /** Starts to connect to an endpoint, so that its first request finds a connection. Returns at once. */
     public void warm(Endpoint endpoint) {
         for (NettyRpcServer server : servers) {
-            if (server.isAt(whereabouts.locate(endpoint))) {
+            if (server.isAt(memberLocator.locate(endpoint))) {
                 return;
             }
         }
@@ -196,7 +196,7 @@ public final class RaftRpc implements AutoCloseable {
         }
         closed = true;
         servers.forEach(NettyRpcServer::shutdown);
-        peers.values().forEach(Peer::shutdown);
+        peers.values().forEach(RpcPeer::shutdown);
         if (ownLoops) {
             // The calls that were just failed may hand their callbacks to the lanes, so these go last.
             var _ = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
@@ -209,9 +209,9 @@ public final class RaftRpc implements AutoCloseable {
      *
      * @throws IllegalStateException if this is closed
      */
-    Peer peer(Endpoint named) {
-        Endpoint endpoint = whereabouts.locate(named);
-        Peer known = peers.get(endpoint);
+    RpcPeer peer(Endpoint named) {
+        Endpoint endpoint = memberLocator.locate(named);
+        RpcPeer known = peers.get(endpoint);
         if (known != null) {
             return known;
         }
@@ -220,12 +220,12 @@ public final class RaftRpc implements AutoCloseable {
         }
         // JRaft's endpoints are mutable in theory; the key must not change.
         Endpoint copy = endpoint.copy();
-        return peers.computeIfAbsent(copy, key -> new Peer(this, key, loops.next()));
+        return peers.computeIfAbsent(copy, key -> new RpcPeer(this, key, loops.next()));
     }
 
     /** Loop: tells the nodes of this process that an endpoint can be reached now. */
     void connected(Endpoint endpoint) {
-        lanes.runControl(() -> whereabouts.namesAt(endpoint)
+        lanes.runControl(() -> memberLocator.namesAt(endpoint)
                 .forEach(named -> clients.forEach(client -> client.onConnected(named))));
     }
 

@@ -37,7 +37,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
     private final Channel channel;
     private final FrameWriter writer;
     private final Handshake handshake;
-    private final Outbox outbox = new Outbox();
+    private final FrameQueue outbox = new FrameQueue();
     private final Runnable drain = this::drain;
     private final Runnable wakeup = this::wake;
     private final ConcurrentHashMap<String, Object> attributes = new ConcurrentHashMap<>();
@@ -150,7 +150,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         long term = in.readLong();
         String group = in.readCharSequence(bodyBytes - Long.BYTES, StandardCharsets.UTF_8).toString();
         Exchange exchange = new Exchange(this, callId);
-        exchange.confirm(server.rpc().witness().isTerm(group, term));
+        exchange.confirm(server.rpc().termSource().isTerm(group, term));
     }
 
     private void handle(RpcProcessor<Message> processor, Exchange exchange, Message request) {
@@ -214,7 +214,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         if (!channel.isActive()) {
             return;
         }
-        if (heardSinceLastCall()) {
+        if (receivedSinceLastCall()) {
             scheduleCheck();
         } else {
             LOG.warn("raft: nothing heard from {}, connection closed", remoteAddress);

@@ -18,7 +18,7 @@ final class TimeoutWheel {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
 
     private final EventLoop loop;
-    private final @Nullable Call[] buckets = new Call[BUCKETS];
+    private final @Nullable RpcCall[] buckets = new RpcCall[BUCKETS];
     private final long startNanos = System.nanoTime();
     private long lastTick = -1;
     private int size;
@@ -29,12 +29,12 @@ final class TimeoutWheel {
         this.loop = loop;
     }
 
-    /** Starts the call's time: it is told {@link Call#timeOut} once its deadline has passed. */
-    void add(Call call) {
+    /** Starts the call's time: it is told {@link RpcCall#timeOut} once its deadline has passed. */
+    void add(RpcCall call) {
         long tick = Math.max((call.deadlineNanos - startNanos) / TICK_NANOS, lastTick + 1);
         int index = (int) (tick & (BUCKETS - 1));
         call.bucket = index;
-        Call head = buckets[index];
+        RpcCall head = buckets[index];
         call.later = head;
         if (head != null) {
             head.earlier = call;
@@ -47,13 +47,13 @@ final class TimeoutWheel {
     }
 
     /** Ends the call's time. Does nothing if the call is not in the wheel. */
-    void remove(Call call) {
+    void remove(RpcCall call) {
         int index = call.bucket;
         if (index < 0) {
             return;
         }
-        Call before = call.earlier;
-        Call after = call.later;
+        RpcCall before = call.earlier;
+        RpcCall after = call.later;
         if (before == null) {
             buckets[index] = after;
         } else {
@@ -97,9 +97,9 @@ final class TimeoutWheel {
 
     private void expire(int index, long nowNanos) {
         // A callback may add or end calls, also in this bucket: start over after each, calls that are not due are few.
-        Call call = buckets[index];
+        RpcCall call = buckets[index];
         while (call != null) {
-            Call after = call.later;
+            RpcCall after = call.later;
             if (call.deadlineNanos - nowNanos <= 0) {
                 remove(call);
                 call.timeOut();

@@ -77,12 +77,12 @@ class LogWriterTest {
         writer.write(this::append);
         assertThat(written).as("one slow write was enough").isEmpty();
         diskMicros = 100;
-        int patience = 0;
-        while (written.size() == patience) {
+        int timeout = 0;
+        while (written.size() == timeout) {
             jraftsThreadComes();
-            patience++;
+            timeout++;
             writer.write(this::append);
         }
-        assertThat(patience).as("it was slow by a hundred times").isBetween(10, 40);
+        assertThat(timeout).as("it was slow by a hundred times").isBetween(10, 40);
     }
 }

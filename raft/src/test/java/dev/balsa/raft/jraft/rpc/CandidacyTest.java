@@ -11,7 +11,7 @@ class CandidacyTest {
     private final Candidacy candidacy = new Candidacy(() -> behind, 100);
 
     private boolean stands(long millis) {
-        return candidacy.stands(TimeUnit.MILLISECONDS.toNanos(millis));
+        return candidacy.mayCampaign(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** Members that are known by names of hosts: whoever answers there must be the one that was meant. */
 final class NamedServersTest {
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private static Object ask(RpcClient client, Endpoint endpoint) throws Exception {
-        return client.invokeSync(endpoint, RpcPair.append(7, 10), PATIENCE_MILLIS);
+        return client.invokeSync(endpoint, RpcPair.append(7, 10), TIMEOUT_MILLIS);
     }
 
     @Test

@@ -79,7 +79,7 @@ class SpareFollowersTest {
             assertThat(send(pair, 1, 0, SpareFollowers.GATHER_NANOS_MAX).get(1, TimeUnit.MINUTES))
                     .isEqualTo(RpcPair.reply(1));
             CompletableFuture<Object> waiting = send(pair, 2, 0, NEVER);
-            Peer peer = pair.clientRpc.peer(pair.endpoint);
+            RpcPeer peer = pair.clientRpc.peer(pair.endpoint);
             peer.loop().submit(() -> {}).get();
             assertThat(pair.clientRpc.stats().requests.sum()).isEqualTo(1);
             assertThat(send(pair, 3, 0, 0).get(1, TimeUnit.MINUTES)).isEqualTo(RpcPair.reply(3));
@@ -91,8 +91,8 @@ class SpareFollowersTest {
     private static CompletableFuture<Object> send(RpcPair pair, long number, int bytes, long gatherNanos)
             throws RemotingException {
         var reply = new NettyRpcClient.Waiting(new CompletableFuture<>());
-        Peer peer = pair.clientRpc.peer(pair.endpoint);
-        Call call = new Call(peer, "entries", true, reply, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+        RpcPeer peer = pair.clientRpc.peer(pair.endpoint);
+        RpcCall call = new RpcCall(peer, "entries", true, reply, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
         call.carry(Frames.REQUEST, MessageType.APPEND_ENTRIES, RpcPair.append(number, bytes));
         peer.send(call, gatherNanos);
         return reply.result();

@@ -1,0 +1,68 @@
+package dev.balsa.proxy;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.figure.Jvm;
+import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.http.MetricsSource;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What a proxy says to Prometheus and to probes of itself; of its clients the front tells. Thread-safe. */
+final class ProxyMetrics implements MetricsSource {
+    private static final int ANSWER_MILLIS = 1_000;
+
+    private static final List<Metric<Topology>> ALL = List.of(
+            Jvm.UP.from(_ -> Jvm.now()),
+            Metric.gauge("redis_uptime_in_seconds", "Time since the start.",
+                    _ -> ManagementFactory.getRuntimeMXBean().getUptime() / 1000),
+            Metric.gauges("balsa_memory_bytes", "Memory by what it is for.",
+                    (_, text) -> text.sample(Jvm.now().heapUsedBytes(), "kind", "heap")),
+            Jvm.HEAP_MAX.from(_ -> Jvm.now()),
+            Metric.gauges("balsa_group_has_leader", "Whether a leader is known here.", ProxyMetrics::leaders));
+
+    private final Topology topology;
+
+    ProxyMetrics(Topology topology) {
+        this.topology = topology;
+    }
+
+    @Override
+    public @Nullable String unready() {
+        Map<String, Boolean> answers = new HashMap<>();
+        for (ClusterMap.Group group : topology.map().groups()) {
+            String leader = topology.leaderAddress(group.id());
+            if (leader.isEmpty()) {
+                return "group " + group.id() + " has no leader that this proxy knows of";
+            }
+            // Who led last is remembered until a client's request fails there, and there may be no clients.
+            if (!answers.computeIfAbsent(leader, this::answers)) {
+                return "group " + group.id() + " is led at " + leader + ", which does not answer";
+            }
+        }
+        return null;
+    }
+
+    private boolean answers(String address) {
+        return topology.upstreams().ask(topology.loop(), address, Args.of("PING"))
+                .handle((_, failure) -> failure == null)
+                .completeOnTimeout(false, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    @Override
+    public void write(MetricsText text) {
+        text.all(ALL, topology);
+    }
+
+    private static void leaders(Topology topology, MetricsText text) {
+        for (ClusterMap.Group group : topology.map().groups()) {
+            text.sample(topology.leaderAddress(group.id()).isEmpty() ? 0 : 1, "group", Integer.toString(group.id()));
+        }
+    }
+}

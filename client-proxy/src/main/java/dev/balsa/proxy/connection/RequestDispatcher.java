@@ -1,0 +1,564 @@
+package dev.balsa.proxy.connection;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.GroupEnvelope;
+import dev.balsa.proxy.backend.LongCommands;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.command.SessionCommands;
+import dev.balsa.proxy.command.Subscriptions;
+import dev.balsa.proxy.command.Tracking;
+import dev.balsa.proxy.command.UserChanges;
+import dev.balsa.proxy.flow.Submissions;
+import dev.balsa.proxy.front.AccessCheck;
+import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.front.LoopState;
+import dev.balsa.proxy.front.Rejections;
+import dev.balsa.proxy.front.Requests;
+import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.ReplySink;
+import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Split;
+import dev.balsa.proxy.script.ScriptCalls;
+import dev.balsa.proxy.script.ScriptRights;
+import dev.balsa.proxy.transaction.Transactions;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a connection's requests to who serves them: the session, a transaction's queue, a group, several groups or the
+ * administration. Owned by the connection's loop.
+ */
+final class RequestDispatcher implements Requests {
+    private final Connection client;
+    private final Frontend frontend;
+    private final LoopState loop;
+    private final Session session;
+    private final Router router;
+    private final Answers answers;
+    private final Submissions submissions;
+    private final Transactions transactions;
+    private final Subscriptions subscriptions;
+    private final ScriptCalls scripts;
+    private CommandEntry lastEntry = Rejections.NOTHING;
+    /**
+     * Of the command in execution, when it came from a client of another process that wants to know its own changes.
+     */
+    private long origin;
+    private final ReadingFunctions functions;
+    private final QueuedCommands queue = new QueuedCommands();
+    private final InboundSession numbers = new InboundSession();
+    private volatile boolean postponed;
+    /** Where replies go while a command of a transaction is executed. */
+    private @Nullable ReplySink within;
+
+    RequestDispatcher(Connection client, Router router, Answers answers) {
+        this.client = client;
+        this.frontend = client.frontend();
+        this.loop = client.loop();
+        this.session = client.session();
+        this.router = router;
+        this.answers = answers;
+        this.submissions = answers.submissions();
+        this.scripts = new ScriptCalls(client);
+        this.functions = new ReadingFunctions(client, router);
+        this.transactions = new Transactions(client, this, scripts, router);
+        this.subscriptions = new Subscriptions(client, this);
+    }
+
+    /** False: it has to wait, and is decoded again later. */
+    boolean execute(Args args) {
+        // Most clients are usual ones, and what only concerns others is not asked for them.
+        boolean usual = session.isUsual();
+        if (!usual && rejectIfProtected(args)) {
+            return true;
+        }
+        CommandEntry entry = frontend.commands().find(args);
+        String refusal = Rejections.check(entry, args, frontend.commands(), session, frontend.settings());
+        if (refusal != null || entry == null) {
+            if (entry == null && WebRequests.isOne(args)) {
+                WebRequests.warn(client.peer());
+                client.stopReading();
+                client.kill();
+                return true;
+            }
+            reject(entry, transactions.rejected(args, refusal == null ? "" : refusal));
+            return true;
+        }
+        lastEntry = entry;
+        String denied = AccessCheck.denied(client, entry, args);
+        if (denied != null) {
+            reject(entry, transactions.rejected(args, denied));
+            return true;
+        }
+        if (!usual && session.listens() && session.protocol() == 2 && !servesListeners(entry)) {
+            String name = entry.debug() ? "debug" : entry.name();
+            reject(entry, transactions.rejected(args, "ERR Can't execute '" + name + "': only (P|S)SUBSCRIBE / "
+                    + "(P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"));
+            return true;
+        }
+        boolean queued = !usual && transactions.queues(entry);
+        long queuedBytes = transactions.queuedBytes();
+        if (!serve(entry, AccessCheck.withoutSecrets(client, entry, args))) {
+            return false;
+        }
+        Tracking tracking = client.trackingOrNull();
+        if (tracking != null) {
+            tracking.executed(entry, args, queued);
+        }
+        if (queued) {
+            if (transactions.queuedBytes() == queuedBytes) {
+                queue.abort();
+            } else {
+                queue.add(entry, mayWrite(entry, args));
+            }
+        } else if (!frontend.monitors().none() && !entry.runsScript()) {
+            frontend.monitors().publish(client, entry, args, session.database());
+        }
+        return true;
+    }
+
+    /** Tells a client so that is served only as another process of the cluster, and does not begin as one. */
+    private boolean rejectIfProtected(Args args) {
+        String error = session.strangersError();
+        if (error == null || ProtectedMode.isGreetingOfLink(args)) {
+            return false;
+        }
+        frontend.stats().connectionRejected();
+        answerError(Rejections.NOTHING, error);
+        client.closeWhenAnswered();
+        return true;
+    }
+
+    private boolean serve(CommandEntry entry, Args args) {
+        if ((postponed || frontend.pause().active()) && isPaused(entry, args)) {
+            return false;
+        }
+        if (transactions.intercepts(entry)) {
+            return transaction(entry, args);
+        }
+        return switch (entry.kind()) {
+            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> byGroup(entry, args);
+            case SESSION, USERS, PUBSUB -> here(entry, args);
+            case ADMIN, TRANSACTION -> administration(entry, args);
+        };
+    }
+
+    private boolean transaction(CommandEntry entry, Args args) {
+        if (!session.isInTransaction()) {
+            queue.clear();
+        }
+        long from = loop.commandBegins();
+        boolean done = transactions.mayQueue(entry, args) && transactions.execute(entry, args);
+        if (done && (entry.name().equals("multi") || entry.name().equals("discard"))) {
+            frontend.clock().took(entry.spec(), client.id(), args, loop.commandEnds() - from);
+        }
+        return done;
+    }
+
+    /** What the front carries out itself. */
+    private boolean here(CommandEntry entry, Args args) {
+        long from = loop.commandBegins();
+        boolean done = switch (entry.kind()) {
+            case PUBSUB -> subscriptions.execute(entry, args);
+            case USERS -> users(entry, args);
+            default -> sessionCommand(entry, args);
+        };
+        if (done) {
+            frontend.clock().took(entry.spec(), client.id(), args, loop.commandEnds() - from);
+        }
+        return done;
+    }
+
+    private boolean byGroup(CommandEntry entry, Args args) {
+        int group = router.groupOf(entry, args);
+        if (session.isFrontend() && session.mode() == Mode.CLUSTER && router.hasMoved(group)) {
+            answerError(entry, new Refusal.Moving(router.slot()).line());
+            return true;
+        }
+        if (group < 0) {
+            return group == Router.SEVERAL && entry.runsScript() && router.spansGroups()
+                    ? dispatchCrossGroupScript(entry, args)
+                    : dispatchCrossGroup(entry, args, group);
+        }
+        if (entry.runsScript()) {
+            return script(entry, args, group);
+        }
+        if (router.needsIds(entry, args)) {
+            return dispatchCrossGroup(entry, args, Router.SEVERAL);
+        }
+        if (entry.kind() == CommandEntry.Kind.ALL_GROUPS) {
+            scripts.executed(entry);
+        }
+        return toGroup(entry, args, group, router.slot(), answers);
+    }
+
+    private boolean administration(CommandEntry entry, Args args) {
+        if (session.mode() == Mode.CLUSTER && GroupEnvelope.isOne(args)) {
+            return envelope(args);
+        }
+        if (session.mode() == Mode.CLUSTER && GroupEnvelope.hasOrigin(args)) {
+            return ofOrigin(args);
+        }
+        return dispatchCrossGroup(entry, args, Router.KEYLESS);
+    }
+
+    private boolean script(CommandEntry entry, Args args, int group) {
+        int slot = router.slot();
+        if (!scripts.mayGo(entry, args, group)) {
+            return false;
+        }
+        Args reading = scripts.reading(entry, args);
+        CommandEntry reads = reading == null ? null : frontend.commands().find(reading);
+        CommandEntry as = reads == null ? entry : entry.as(reads.spec());
+        Args words = reading == null || reads == null ? args : reading;
+        return toGroup(as, ScriptRights.along(session.account().user(), as, words), group, slot, answers);
+    }
+
+    /** A script whose keys belong to several groups. */
+    private boolean dispatchCrossGroupScript(CommandEntry entry, Args args) {
+        if (answers.unanswered() > 0 || !scripts.mayGo(entry, args, router.coordinatorGroup(args))) {
+            return false;
+        }
+        if (!frontend.monitors().none()) {
+            frontend.monitors().publish(client, entry, args, session.database());
+        }
+        Pending pending = take(entry).script(scripts.takeSent());
+        answers.awaitAlone(pending);
+        session.commandDone();
+        router.submitCrossGroup(pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
+        return true;
+    }
+
+    @Override
+    public void within(CommandEntry entry, Args args, ReplySink sink) {
+        within = sink;
+        try {
+            switch (entry.kind()) {
+                case SESSION -> SessionCommands.run(client, entry, args, take(entry));
+                case USERS -> UserChanges.run(client, take(entry), args);
+                case PUBSUB -> subscriptions.execute(entry, args);
+                case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, ADMIN ->
+                    router.submitCrossGroup(take(entry), Router.KEYLESS, args);
+            }
+        } finally {
+            within = null;
+        }
+    }
+
+    @Override
+    public boolean isWithin() {
+        return within != null;
+    }
+
+    /** What a client of RESP2 may say that listens to channels: its replies can be told from messages. */
+    private static boolean servesListeners(CommandEntry entry) {
+        return switch (entry.name()) {
+            case "subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ssubscribe", "sunsubscribe", "ping", "quit",
+                    "reset" ->
+                true;
+            default -> false;
+        };
+    }
+
+    // -- CLIENT PAUSE -------------------------------------------------------------------------------------------
+
+    /** Of EXEC, which was asked about already when it came. */
+    @Override
+    public boolean pauses(CommandEntry entry) {
+        return isPaused(queue.mayWrite());
+    }
+
+    /** Whether the command waits for the end of CLIENT PAUSE; then the connection goes on by itself. */
+    private boolean isPaused(CommandEntry entry, Args args) {
+        return isPaused(frontend.pause().active() && mayWrite(entry, args));
+    }
+
+    private boolean isPaused(boolean mayWrite) {
+        long left = frontend.pause().millisLeft(mayWrite);
+        if (left > 0) {
+            var _ = loop.loop().schedule(client::markDirty, Math.min(left, 100), TimeUnit.MILLISECONDS);
+        }
+        postponed(left > 0);
+        return left > 0;
+    }
+
+    private void postponed(boolean now) {
+        if (now != postponed) {
+            postponed = now;
+            frontend.clients().blocked(now ? 1 : -1);
+        }
+    }
+
+    /** Whether its next command waits for the end of CLIENT PAUSE. Any thread. */
+    boolean isPostponed() {
+        return postponed;
+    }
+
+    private boolean mayWrite(CommandEntry entry, Args args) {
+        if (entry.name().equals("exec")) {
+            return queue.mayWrite();
+        }
+        boolean writes = switch (entry.name()) {
+            case "pfcount", "publish", "spublish" -> true;
+            // Texts of scripts are no data.
+            case "script|flush", "script|load" -> false;
+            default -> entry.spec().isWrite() || entry.spec().has(CommandFlag.MAY_REPLICATE);
+        };
+        return writes && !(entry.runsScript() && saysThatItReads(entry, args));
+    }
+
+    private boolean saysThatItReads(CommandEntry entry, Args args) {
+        int group = router.groupOf(entry, args);
+        if (group < 0 || entry.spec().isReadOnly()) {
+            return entry.spec().isReadOnly();
+        }
+        if (entry.name().equals("fcall")) {
+            return frontend.pause().active() && functions.has(args.text(1), group);
+        }
+        return scripts.mayGo(entry, args, group) && scripts.reading(entry, args) != null;
+    }
+
+    /** The connection is closed. */
+    void close() {
+        transactions.close();
+        subscriptions.end();
+        postponed(false);
+    }
+
+    private void reject(@Nullable CommandEntry entry, String line) {
+        if (entry != null) {
+            loop.stats().rejected(entry.index());
+        }
+        lastEntry = entry == null ? Rejections.NOTHING : entry;
+        if (session.isInTransaction()) {
+            queue.abort();
+        }
+        answerError(Rejections.NOTHING, line);
+        session.commandDone();
+        Tracking tracking = client.trackingOrNull();
+        if (tracking != null) {
+            tracking.commandDone(entry == null ? "" : entry.name());
+        }
+    }
+
+    private boolean sessionCommand(CommandEntry entry, Args args) {
+        Pending pending = take(entry);
+        answers.awaitOwn(pending);
+        SessionCommands.run(client, entry, args, pending);
+        return true;
+    }
+
+    private boolean users(CommandEntry entry, Args args) {
+        if (answers.unanswered() > 0) {
+            return false;
+        }
+        Pending pending = take(entry);
+        answers.awaitAlone(pending);
+        session.commandDone();
+        UserChanges.run(client, pending, args);
+        return true;
+    }
+
+    private boolean ofOrigin(Args args) {
+        Args inner = GroupEnvelope.inner(args);
+        CommandEntry entry = frontend.commands().find(inner);
+        String refusal = Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
+        if (refusal != null || entry == null) {
+            reject(entry, refusal == null ? "" : refusal);
+            return true;
+        }
+        origin = GroupEnvelope.origin(args);
+        try {
+            return serve(entry, inner);
+        } finally {
+            origin = 0;
+        }
+    }
+
+    private boolean envelope(Args args) {
+        Args inner = GroupEnvelope.inner(args);
+        CommandEntry entry = frontend.commands().find(inner);
+        int group = GroupEnvelope.group(args);
+        // Only fronts, and users who may everything, come so far: Access sees to that.
+        String refusal = group < 0 ? "ERR invalid group id"
+                : Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
+        if (refusal != null || entry == null) {
+            reject(entry, refusal == null ? "" : refusal);
+            return true;
+        }
+        return entry.kind() == CommandEntry.Kind.PUBSUB
+                ? !isPaused(entry, inner) && subscriptions.execute(entry, inner)
+                : toGroup(entry, inner, group, SlotMap.NONE,
+                        numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1));
+    }
+
+    @Override
+    public boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink) {
+        if (within != null) {
+            router.submit(take(entry).target(group, slot), args);
+            return true;
+        }
+        if (!numbers.isFor(group)) {
+            answerError(entry, new Refusal.Moving(Math.max(0, slot)).line());
+            return true;
+        }
+        boolean waits = entry.spec().mayWait(args);
+        boolean isLong = LongCommands.isOne(entry.spec(), args);
+        // It may go another way than the requests before it, and so overtake them.
+        if (submissions.mustWait(entry, group) || (waits || isLong) && answers.unanswered() > 0) {
+            return false;
+        }
+        Pending pending = take(entry, counted(entry, sink)).target(group, slot);
+        if (entry.runsScript()) {
+            pending.script(scripts.takeSent());
+            if (!frontend.monitors().none()) {
+                // Ahead of what it calls.
+                frontend.monitors().publish(client, entry, args, session.database());
+            }
+        }
+        answers.await(pending);
+        numbers.count(pending, answers.lastPlace());
+        if (waits) {
+            answers.mayWait(pending, args);
+        } else if (isLong) {
+            answers.alone(pending);
+        }
+        submissions.submit(pending, args);
+        session.commandDone();
+        return true;
+    }
+
+    /** Whatever has a sink of its own is of a transaction. */
+    private ReplySink counted(CommandEntry entry, ReplySink sink) {
+        return sink != answers && TransactionReplies.areOf(entry)
+                ? new TransactionReplies(sink, loop, queue.ofGroup()) : sink;
+    }
+
+    private boolean dispatchCrossGroup(CommandEntry entry, Args args, int target) {
+        if (router.isSplit(entry, target, args)) {
+            return split(entry, args);
+        }
+        if (answers.unanswered() > 0) {
+            return false;
+        }
+        scripts.executed(entry);
+        Pending pending = take(entry);
+        answers.awaitAlone(pending);
+        if (entry.spec().mayWait(args)) {
+            answers.mayWait(pending, args);
+        }
+        session.commandDone();
+        router.submitCrossGroup(pending, target, args);
+        return true;
+    }
+
+    private boolean split(CommandEntry entry, Args args) {
+        String problem = router.splitProblem(entry, args);
+        if (!problem.isEmpty()) {
+            answerError(entry, problem);
+            session.commandDone();
+            return true;
+        }
+        Split split = router.split(entry, args);
+        boolean isLong = LongCommands.isOne(entry.spec(), args);
+        if (submissions.mustWait(entry, split) || isLong && answers.unanswered() > 0) {
+            return false;
+        }
+        Pending whole = take(entry).split(split);
+        answers.await(whole);
+        if (isLong) {
+            answers.alone(whole);
+        }
+        submissions.submit(split, whole);
+        session.commandDone();
+        return true;
+    }
+
+    private Pending take(CommandEntry entry) {
+        return take(entry, within == null ? answers : within);
+    }
+
+    private Pending take(CommandEntry entry, ReplySink sink) {
+        Pending pending = loop.take().begin(sink, loop.loop(), entry);
+        Tracking tracking = client.trackingOrNull();
+        pending.session(session.database(), session.protocol(), client.id());
+        pending.origin(tracking == null ? origin : tracking.originOfWrites() | origin);
+        pending.reading(tracking != null && tracking.isOn(), session.noTouch());
+        pending.silent(session.silent());
+        pending.startedNanos(loop.turnNanos());
+        return pending;
+    }
+
+    @Override
+    public Pending alone(CommandEntry entry) {
+        Pending pending = take(entry);
+        pending.silent(false);
+        if (within == null) {
+            answers.awaitAlone(pending);
+            session.commandDone();
+        }
+        return pending;
+    }
+
+    @Override
+    public Pending exec(CommandEntry entry, ReplySink sink) {
+        Pending pending = take(entry, counted(entry, sink));
+        answers.awaitAlone(pending);
+        session.commandDone();
+        return pending;
+    }
+
+    @Override
+    public void answer(CommandEntry entry, Consumer<RespWriter> write) {
+        boolean queued = within == null && !session.isUsual() && transactions.queues(entry);
+        // What is only queued is counted when it is executed.
+        Pending pending = take(queued ? Rejections.NOTHING : entry);
+        if (within == null) {
+            answers.awaitOwn(pending);
+        }
+        RespWriter reply = loop.writer(session.protocol());
+        write.accept(reply);
+        pending.reply(reply.array(), 0, reply.length());
+        session.commandDone();
+    }
+
+    void answerError(CommandEntry entry, String line) {
+        Pending pending = take(entry);
+        answers.awaitOwn(pending);
+        router.fail(pending, line);
+    }
+
+    @Override
+    public boolean mayQueue(long bytes) {
+        return client.input().mayQueue(bytes);
+    }
+
+    @Override
+    public long longestBytes() {
+        return client.input().longestBytes();
+    }
+
+    Subscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    QueuedCommands queue() {
+        return queue;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** The command that was executed last. */
+    CommandEntry lastEntry() {
+        return lastEntry;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.balsa.proxy.http;
+
+import dev.balsa.proto.acl.Denial;
+import dev.balsa.proto.acl.User;
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.front.Frontend;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** Who may read figures: whoever may run INFO, as the same users with the same passwords. Stateless. */
+final class MetricsAccess {
+    private static final Args INFO = Args.of("INFO");
+    private static final String SCHEME = "Basic ";
+
+    private MetricsAccess() {}
+
+    /**
+     * Null if the client may read.
+     *
+     * @param authorization the header; null: there is none, so it is the default user if that needs no password
+     * @param client for ACL LOG
+     */
+    static @Nullable Answer refusal(Frontend frontend, @Nullable String authorization, String client) {
+        if (authorization == null) {
+            User user = frontend.users().defaultAccount().user();
+            return user.enabled() && user.noPassword() ? refusal(frontend, user)
+                    : who("a user and a password are needed");
+        }
+        String[] words = words(authorization);
+        if (words == null) {
+            return who("only basic authentication is understood");
+        }
+        String name = words[0].isEmpty() ? User.DEFAULT : words[0];
+        Account account = frontend.users().authenticate(name, words[1].getBytes(StandardCharsets.ISO_8859_1));
+        if (account == null) {
+            frontend.aclLog().add(Denial.Reason.AUTH, "toplevel", "AUTH", name, "addr=" + client + " name=http-port");
+            return who("wrong user or password, or the user is disabled");
+        }
+        return refusal(frontend, account.user());
+    }
+
+    private static @Nullable Answer refusal(Frontend frontend, User user) {
+        CommandEntry info = frontend.commandIndex().find("info");
+        return info != null && user.check(info, INFO) == null ? null
+                : Answer.of(403, "user " + user.name() + " may not run INFO: ACL SETUSER " + user.name() + " +info");
+    }
+
+    private static Answer who(String why) {
+        return Answer.of(401, why + ": whoever may run INFO may read this");
+    }
+
+    /** User and password, one char a byte; null if there are none. */
+    private static String @Nullable [] words(String authorization) {
+        if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+            return null;
+        }
+        try {
+            byte[] bytes = Base64.getDecoder().decode(authorization.substring(SCHEME.length()).strip());
+            String[] words = new String(bytes, StandardCharsets.ISO_8859_1).split(":", 2);
+            return words.length == 2 ? words : null;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+}

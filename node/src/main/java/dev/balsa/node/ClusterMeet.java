@@ -1,0 +1,110 @@
+package dev.balsa.node;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.observe.AdminCall;
+import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.Args;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * CLUSTER MEET, by which redis-cli adds a node: a server alone without keys becomes a member of the cluster that it is
+ * to meet. For that it ends, and begins anew in the same process. Thread-safe.
+ */
+final class ClusterMeet {
+    private static final int ANSWER_SECONDS = 5;
+
+    private final NodeView node;
+    private final List<HostedGroup> groups;
+    private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
+    private final Consumer<String> join;
+
+    /**
+     * @param ask sends a command to a cluster address
+     * @param join ends this node, and has it join whoever is at that address
+     */
+    ClusterMeet(NodeView node, List<HostedGroup> groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+            Consumer<String> join) {
+        this.node = node;
+        this.groups = groups;
+        this.ask = ask;
+        this.join = join;
+    }
+
+    // CLUSTER MEET host port [bus-port]
+    void run(AdminCall call) {
+        Long port = call.number(3, "Invalid base port specified: " + call.args().text(3));
+        if (port == null) {
+            return;
+        }
+        String address = call.args().text(2) + ":" + port;
+        if (call.lacksCluster(node)) {
+            return;
+        }
+        if (node.map().nodes().stream().anyMatch(each -> each.clusterAddress().equals(address))) {
+            call.reply().ok();
+        } else {
+            call.answerFrom(reply -> {
+                meet(address);
+                reply.ok();
+            });
+        }
+    }
+
+    private void meet(String address) throws IOException, InterruptedException {
+        requireEmpty(node.map().nodes().size() == 1 && node.config().members().isEmpty());
+        byte[] map = get(ask.apply(address, Args.of("BALSA", "MAP")));
+        if (map[0] != '$') {
+            throw new IOException("no cluster takes this node at " + address + " ("
+                    + new String(map, StandardCharsets.ISO_8859_1).strip() + "): it must be a node's cluster-port");
+        }
+        boolean joins = false;
+        try {
+            for (HostedGroup group : groups) {
+                // What was not answered by now never will be: nobody can lose a write that he believes in.
+                get(group.pauseWrites());
+                requireEmpty(get(group.between(ClusterMeet::isEmpty)));
+            }
+            joins = true;
+            join.accept(address);
+        } finally {
+            if (!joins) {
+                groups.forEach(HostedGroup::resumeWrites);
+            }
+        }
+    }
+
+    private static boolean isEmpty(Keyspace keyspace) {
+        for (int i = 0; i < keyspace.databases(); i++) {
+            if (keyspace.database(i).size() > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void requireEmpty(boolean is) {
+        if (!is) {
+            ClusterMap.Node self = node.map().node(node.nodeId());
+            throw new IllegalStateException("this node has data or other members. Send CLUSTER MEET to the new one, or"
+                    + " start that with an empty directory: balsa node --join "
+                    + (self == null ? "HOST:PORT" : self.clusterAddress()));
+        }
+    }
+
+    private static <T> T get(CompletableFuture<T> answer) throws IOException, InterruptedException {
+        try {
+            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("no answer: " + (e.getCause() == null ? e : e.getCause()), e);
+        }
+    }
+}

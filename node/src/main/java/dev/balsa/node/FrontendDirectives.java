@@ -1,0 +1,112 @@
+package dev.balsa.node;
+
+import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.observe.Versions;
+import dev.balsa.proxy.config.Bind;
+import dev.balsa.proxy.config.Kind;
+import dev.balsa.proxy.config.Kind.BytesOrPercent;
+import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.connection.OpenFiles;
+import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Which directives the front acts on: their values at the start, and what CONFIG SET makes of them. Stateless. */
+final class FrontendDirectives {
+    private static final Logger LOG = LoggerFactory.getLogger(FrontendDirectives.class);
+
+    private static final long REQUEST_BYTES_MAX = 4L << 30;
+    /** Of an array in Java. */
+    private static final long BULK_BYTES_MAX = Integer.MAX_VALUE - 64;
+
+    private FrontendDirectives() {}
+
+    static FrontendSettings bind(Settings settings, NodeConfig config) {
+        FrontendSettings frontend = new FrontendSettings()
+                .databases(config.databases())
+                .shownVersion(Versions.REDIS)
+                .tcpBacklog(Kind.toInt(config.value("tcp-backlog")))
+                .debugAccess(DebugAccess.valueOf(config.debugCommand().toUpperCase(Locale.ROOT)));
+        frontend.follow(settings);
+        if (!frontend.protectedMode() && !Bind.isLoopback(config.bind()) && config.requirepass().isEmpty()) {
+            LOG.warn("everybody who reaches {} is served: protected-mode is no and the default user has no password",
+                    config.value("bind"));
+        }
+        frontend.aclFile(config.aclFile());
+        settings.onChange("requirepass", frontend::changeRequirepass);
+        frontend.maxclients(OpenFiles.clients(config.maxClients()));
+        settings.found("maxclients", Integer.toString(frontend.maxclients()));
+        settings.onChange("maxclients", value -> {
+            int clients = Kind.toInt(value);
+            if (clients > OpenFiles.clientsMax()) {
+                return "The operating system is not able to handle the specified number of clients, try with "
+                        + OpenFiles.clientsMax();
+            }
+            frontend.maxclients(clients);
+            return null;
+        });
+        clientsMemory(frontend, settings::value);
+        settings.onAnyChange(List.of("maxmemory-clients", "maxmemory"), values -> clientsMemory(frontend, values));
+        number(settings, "timeout", seconds -> frontend.timeoutSeconds((int) seconds));
+        number(settings, "client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
+        number(settings, "client-unanswered-max", requests -> frontend.unansweredMax((int) requests));
+        number(settings, "tracking-table-max-keys", frontend::trackedKeysMax);
+        number(settings, "route-timeout-millis", frontend::routeTimeoutMillis);
+        number(settings, "busy-wait-millis", frontend::busyWaitMillis);
+        number(settings, "client-query-buffer-limit",
+                bytes -> frontend.requestLimits(
+                        frontend.requestLimits().withRequestMaxBytes(Math.min(bytes, REQUEST_BYTES_MAX))));
+        number(settings, "proto-max-bulk-len",
+                bytes -> frontend.requestLimits(
+                        frontend.requestLimits().withBulkMaxBytes((int) Math.min(bytes, BULK_BYTES_MAX))));
+        if (config.given().contains("client-query-buffer-limit")) {
+            // Else it follows from the longest argument.
+            frontend.requestLimits(frontend.requestLimits()
+                    .withRequestMaxBytes(
+                            Math.min(Long.parseLong(settings.value("client-query-buffer-limit")), REQUEST_BYTES_MAX)));
+        }
+        settings.onChange("client-output-buffer-limit", value -> {
+            outputLimit(frontend, value);
+            return null;
+        });
+        return frontend;
+    }
+
+    /** A part of {@code maxmemory} is none while that has no limit, as with Redis. */
+    private static @Nullable String clientsMemory(FrontendSettings frontend, UnaryOperator<String> values) {
+        frontend.clientsMaxBytes(BytesOrPercent.of(values.apply("maxmemory-clients"),
+                Long.parseLong(values.apply("maxmemory"))));
+        return null;
+    }
+
+    /** Now, and whenever CONFIG SET changes it. */
+    private static void number(Settings settings, String directive, LongConsumer setter) {
+        settings.onChange(directive, value -> {
+            setter.accept(Long.parseLong(value));
+            return null;
+        });
+    }
+
+    /** @param value the classes one after the other: {@code normal hard soft seconds slave … pubsub …} */
+    private static void outputLimit(FrontendSettings frontend, String value) {
+        String[] words = value.split(" ", -1);
+        for (int i = 0; i + 3 < words.length; i += 4) {
+            long hard = Long.parseLong(words[i + 1]);
+            long soft = Long.parseLong(words[i + 2]);
+            int seconds = Integer.parseInt(words[i + 3]);
+            switch (words[i]) {
+                case "normal" -> frontend.outputLimit(hard, soft, seconds);
+                case "pubsub" -> frontend.messagesLimit(new FrontendSettings.OutputLimit(hard, soft, seconds));
+                default -> {
+                    // No client is a replica.
+                }
+            }
+        }
+    }
+}

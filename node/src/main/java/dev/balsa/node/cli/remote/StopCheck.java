@@ -1,0 +1,120 @@
+package dev.balsa.node.cli.remote;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * May a node stop? First it gets the cluster's only lease for that, from the log of the first group; what is found
+ * out after that is still true when the answer is given, because nobody else has heard yes meanwhile. Used by one
+ * thread.
+ */
+public final class StopCheck {
+    private static final int LEASE_MILLIS = 60_000;
+
+    private final Supplier<ClusterReport> reports;
+    private final GroupLeader first;
+    private final Consumer<String> notes;
+
+    public StopCheck(Supplier<ClusterReport> reports, ConnectOptions access, Consumer<String> notes) {
+        this.reports = reports;
+        this.first = new GroupLeader(0, reports, access);
+        this.notes = notes;
+    }
+
+    /** What BALSA LEASE replies; times are the log's. */
+    private record Lease(boolean granted, String holder, long since, long until, long now) {
+        static Lease of(RespReply reply) throws IOException {
+            if (reply instanceof RespReply.Array(List<RespReply> items) && items.size() == 5
+                    && items.get(0) instanceof RespReply.Int(long granted)
+                    && items.get(1) instanceof RespReply.Bulk holder
+                    && items.get(2) instanceof RespReply.Int(long since)
+                    && items.get(3) instanceof RespReply.Int(long until)
+                    && items.get(4) instanceof RespReply.Int(long now)) {
+                return new Lease(granted == 1, holder.text(), since, until, now);
+            }
+            throw new IOException("an answer that was not expected: " + reply);
+        }
+    }
+
+    /**
+     * @param timeoutSeconds how long to ask again while the answer is no
+     * @return null: yes, and the node has a minute for it; else why not
+     */
+    public @Nullable String ask(String name, int timeoutSeconds) throws IOException, InterruptedException {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        while (true) {
+            boolean last = System.nanoTime() - until >= 0;
+            try {
+                String objection = ask(name);
+                if (objection == null || last) {
+                    return objection;
+                }
+            } catch (GroupLeader.NoAnswer silence) {
+                if (last) {
+                    throw silence;
+                }
+            }
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+        }
+    }
+
+    private @Nullable String ask(String name) throws IOException, InterruptedException {
+        ClusterReport report = reports.get();
+        ClusterMap.Node node = report.node(name);
+        if (report.map().nodes().size() == 1) {
+            return null;
+        }
+        Lease lease = lease(node, LEASE_MILLIS, -1);
+        if (lease != null && !lease.granted()) {
+            report = reports.get();
+            if (!isBack(report, lease)) {
+                return ReplicaHealth.name(report, lease.holder()) + " was told " + (lease.now() - lease.since()) / 1000
+                        + " s ago that it may stop. Ask again when it is back and up to date, or in "
+                        + Math.max(1, (lease.until() - lease.now() + 999) / 1000) + " s";
+            }
+            lease = lease(node, LEASE_MILLIS, lease.since());
+            if (lease != null && !lease.granted()) {
+                return ReplicaHealth.name(report, lease.holder()) + " was just told that it may stop";
+            }
+        }
+        String objection = ReplicaHealth.objection(reports.get(), node);
+        if (objection != null && lease != null) {
+            var _ = lease(node, 0, -1);
+        }
+        return objection;
+    }
+
+    /** Whether the node that might stop has done so, and is there again with all data. */
+    private static boolean isBack(ClusterReport report, Lease lease) {
+        for (ClusterReport.Answer answer : report.answers()) {
+            if (answer.node().id().equals(lease.holder())) {
+                NodeReport status = answer.report();
+                return status != null && status.number("uptime-millis") < lease.now() - lease.since()
+                        && ReplicaHealth.isUpToDate(report, answer.node());
+            }
+        }
+        return false;
+    }
+
+    /** @return null: the first group is led by an older version, which keeps no lease */
+    private @Nullable Lease lease(ClusterMap.Node node, int millis, long over)
+            throws IOException, InterruptedException {
+        try {
+            return Lease.of(first.ask("BALSA", "LEASE", node.id(), Integer.toString(millis), Long.toString(over)));
+        } catch (UserError e) {
+            if (!String.valueOf(e.getMessage()).startsWith("ERR unknown")) {
+                throw e;
+            }
+            notes.accept("group 0 is led by an older version, which does not see to it that only one node"
+                    + " is told yes: stop one after the other.");
+            return null;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.balsa.node.command.call;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.shared.RemoteKeys;
+import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import java.nio.charset.StandardCharsets;
+
+/** What commands have to know when they run with keys of other groups. Stateless. */
+public final class RemoteKeyRules {
+    private static final int NAME_MAX_BYTES = 128;
+
+    private RemoteKeyRules() {}
+
+    /** Why a value does not go to another group. */
+    public static String tooLarge(byte[] key, long mostBytes) {
+        String name = new String(key, 0, Math.min(key.length, NAME_MAX_BYTES), StandardCharsets.ISO_8859_1);
+        return "the value of '" + name.replaceAll("[\r\n]", " ") + "' would have to go to another group, and is larger"
+                + " than the " + mostBytes + " bytes that loan-max-bytes leaves for it: give keys that are used"
+                + " together a hash tag, as in {user1}:name";
+    }
+
+    /** Whether the value of argument 1 is too large to be renamed to argument 2; then the call has its error. */
+    public static boolean refusesRename(Call call, int ref) {
+        Args args = call.args();
+        RemoteKeys remoteKeys = call.keyspace().transactions().remoteKeys();
+        if (!remoteKeys.isOne(args.array(), args.offset(2), args.length(2))
+                || remoteKeys.isOne(args.array(), args.offset(1), args.length(1))) {
+            return false;
+        }
+        byte[] value = DumpPayload.dump(call.db(), ref, (int) remoteKeys.freeBytes());
+        if (value == null || value.length > remoteKeys.freeBytes()) {
+            call.reply().error("ERR " + tooLarge(args.copy(1), remoteKeys.freeBytes()));
+            return true;
+        }
+        remoteKeys.limit(remoteKeys.freeBytes() - value.length);
+        return false;
+    }
+
+    /** Whether a key is the group's own and not lent, or is lent to it. */
+    public static boolean isHere(Keyspace keyspace, CommandContext context, byte[] key, int offset, int length) {
+        int slot = Slots.slot(key, offset, length);
+        TransactionTable transactions = keyspace.transactions();
+        return !transactions.isLocked(slot)
+                && (context.owns(slot) || transactions.remoteKeys().isOne(key, offset, length));
+    }
+}

@@ -1,0 +1,209 @@
+package dev.balsa.node.command.server;
+
+import static dev.balsa.node.command.call.CommitRequest.VALUE_WORDS;
+import static dev.balsa.node.command.call.CommitRequest.number;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommitRequest;
+import dev.balsa.node.command.call.Execution;
+import dev.balsa.node.command.call.RemoteKeyRules;
+import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.KeyChanges;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.shared.RemoteKeys;
+import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.node.engine.shared.TransactionTable.Change;
+import dev.balsa.node.engine.shared.TransactionTable.Outcome;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Puts lent keys among the group's own, runs one command, and takes them out again. Used once. */
+final class CrossGroupExecution {
+    private static final byte[] NOTHING = {};
+    /** What goes back may be made of what was lent, what was renamed, and the command's own words. */
+    private static final int RETURNED_TIMES = 3;
+    private static final int RETURNED_MIN_BYTES = 1 << 20;
+
+    private final Call call;
+    private final CommitRequest commitRequest;
+    private final Args args;
+    private final Keyspace keyspace;
+    private final RemoteKeys remoteKeys;
+    private final BitSet wholes;
+    private final int replyAt;
+
+    CrossGroupExecution(Call call, CommitRequest commitRequest) {
+        this.call = call;
+        this.commitRequest = commitRequest;
+        args = call.args();
+        keyspace = call.keyspace();
+        remoteKeys = keyspace.transactions().remoteKeys();
+        wholes = commitRequest.wholes();
+        replyAt = call.reply().length();
+    }
+
+    /** Writes the command's reply. */
+    Outcome run() {
+        TreeSet<Integer> participants = new TreeSet<>();
+        wholes.stream().forEach(participants::add);
+        for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
+            participants.add((int) args.number(at - 1));
+            remoteKeys.add(args.copy(at), (int) args.number(at - 1));
+        }
+        List<Change> changed = runWithRemoteKeys();
+        RespWriter reply = call.reply();
+        boolean kept = !reply.isLost() && reply.length() - replyAt <= TransactionTable.REPLY_MAX_BYTES;
+        return new Outcome(List.copyOf(participants), changed,
+                kept ? Arrays.copyOfRange(reply.array(), replyAt, reply.length()) : null);
+    }
+
+    private List<Change> runWithRemoteKeys() {
+        KeyChanges noted = keyspace.changes();
+        keyspace.changes(null); // Nobody is to hear that they come and go.
+        if (!wholes.isEmpty()) {
+            keyspace.slots().sweep(commitRequest.slots(), keyspace::removeKeys);
+            keyspace.slots().visited(commitRequest.slots());
+        }
+        // Slots that come or go may have keys of these names here.
+        List<Change> before = new ArrayList<>();
+        takeOut(before);
+        try {
+            put(args, commitRequest.valuesAt(), commitRequest.valuesEnd(), keyspace);
+            keyspace.changes(noted);
+            remoteKeys.begin();
+            remoteKeys.limit(commitRequest.mostBytes());
+            noteExpired();
+            List<Change> changed = repeated();
+            runInside(commitRequest.command());
+            addChanged(changed);
+            return changed;
+        } finally {
+            remoteKeys.end();
+            keyspace.changes(null);
+            takeOut(null);
+            before.forEach(one -> put(keyspace.database(one.database()), one.key(), one.deadlineMillis(), one.value()));
+            keyspace.slots().visited(new BitSet());
+            keyspace.changes(noted);
+        }
+    }
+
+    /** What is dead by this group's time stays dead, also where the lender's is behind. */
+    private void noteExpired() {
+        for (int at = commitRequest.valuesAt(); at < commitRequest.valuesEnd(); at += VALUE_WORDS) {
+            int database = (int) args.number(at);
+            byte[] key = args.copy(at + 1);
+            if (keyspace.database(database).find(key, 0, key.length) == Keyspace.MISSING) {
+                remoteKeys.changed(database, key, 0, key.length);
+            }
+        }
+    }
+
+    private void runInside(Args words) {
+        Command command = call.context().commands().find(words);
+        String name = command == null ? "" : command.spec().name();
+        boolean inside = name.startsWith("balsa|") && !name.startsWith("balsa|exec") && !name.startsWith("balsa|as");
+        if (command == null || inside || command.rejectIfNotOwned() || !command.spec().accepts(words.count())) {
+            call.reply().error("ERR '" + words.text(0) + "' cannot run with keys of several groups");
+        } else {
+            Execution.run(command, call.with(words));
+        }
+        // Who waits is served when the guests are gone.
+        keyspace.markReadyKeys();
+    }
+
+    /** What is about to be done to whole databases, or to scripts: groups that are lent as a whole do it, too. */
+    private List<Change> repeated() {
+        List<Change> commands = new ArrayList<>();
+        if (wholes.isEmpty()) {
+            return commands;
+        }
+        Args words = commitRequest.command();
+        Transaction transaction = new Transaction();
+        if (!words.is(0, "BALSA")) {
+            repeat(call.databaseIndex(), words, commands);
+        } else if (transaction.open(words, keyspace.databases()) && transaction.isUnchanged(keyspace)) {
+            for (Args inner = new Args(); transaction.next(inner); ) {
+                repeat(transaction.database(), inner, commands);
+            }
+        }
+        return commands;
+    }
+
+    private void repeat(int database, Args words, List<Change> commands) {
+        Command command = Transaction.find(call.context().commands(), words, false);
+        if (command != null && command.writesWithoutKeys()) {
+            Args laid = words.laidOut();
+            byte[] text = Arrays.copyOfRange(laid.array(), laid.start(), laid.end());
+            wholes.stream().forEach(participant ->
+                    commands.add(new Change(participant, database, NOTHING, TransactionTable.COMMAND, text)));
+        }
+    }
+
+    /** A value that no log would take stays as its lender has it, and the reply says so. */
+    private void addChanged(List<Change> changed) {
+        int left = Math.clamp((long) RETURNED_TIMES * commitRequest.mostBytes(), RETURNED_MIN_BYTES, 1 << 30);
+        for (RemoteKeys.Place place : remoteKeys.changed()) {
+            Integer participant = remoteKeys.participant(place.name());
+            if (participant == null) {
+                continue;
+            }
+            byte[] key = place.key();
+            Database database = keyspace.database(place.database());
+            int ref = database.find(key, 0, key.length);
+            byte[] value = ref == Keyspace.MISSING ? NOTHING : DumpPayload.dump(database, ref, left);
+            if (value == null || value.length > left) {
+                call.reply().truncate(replyAt);
+                call.reply().error("ERR " + RemoteKeyRules.tooLarge(key, left)
+                        + ". It stays as it was; all else was done");
+            } else {
+                left -= value.length;
+                long deadline = ref == Keyspace.MISSING ? 0 : database.expireAtMillis(ref);
+                changed.add(new Change(participant, place.database(), key, deadline, value));
+            }
+        }
+    }
+
+    /** Removes what is under the lent keys, and notes it if that is wanted. */
+    private void takeOut(@Nullable List<Change> noted) {
+        for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
+            for (int i = 0; i < keyspace.databases(); i++) {
+                Database database = keyspace.database(i);
+                int ref = database.find(args.array(), args.offset(at), args.length(at));
+                if (ref == Keyspace.MISSING) {
+                    continue;
+                }
+                if (noted != null) {
+                    long deadline = database.expireAtMillis(ref);
+                    noted.add(new Change(0, i, args.copy(at), deadline, DumpPayload.dump(database, ref)));
+                }
+                database.remove(args.array(), args.offset(at), args.length(at));
+            }
+        }
+    }
+
+    /** Puts values under their keys; an empty one removes what is there. */
+    static void put(Args args, int from, int to, Keyspace keyspace) {
+        for (int i = from; i < to; i += VALUE_WORDS) {
+            Database database = keyspace.database((int) number(args, i, keyspace.databases() - 1L));
+            put(database, args.copy(i + 1), number(args, i + 2, Long.MAX_VALUE), args.copy(i + 3));
+        }
+    }
+
+    private static void put(Database database, byte[] key, long deadlineMillis, byte[] value) {
+        if (value.length == 0) {
+            database.remove(key, 0, key.length);
+        } else if (DumpPayload.restore(value, 0, value.length, database, key, deadlineMillis)
+                != DumpPayload.Restored.DONE) {
+            throw new IllegalStateException("a value that was lent cannot be read");
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package dev.balsa.node.command.server;
+
+import static dev.balsa.node.command.call.CommitRequest.VALUE_WORDS;
+import static dev.balsa.node.command.call.CommitRequest.number;
+import static dev.balsa.node.command.call.Row.read;
+import static dev.balsa.node.command.call.Row.write;
+import static dev.balsa.proto.command.CommandFlag.DENYOOM;
+import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
+import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandSlots;
+import dev.balsa.node.command.call.CommitRequest;
+import dev.balsa.node.command.call.Execution;
+import dev.balsa.node.command.call.RemoteKeyRules;
+import dev.balsa.node.command.call.Row;
+import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.node.engine.shared.TransactionTable.Change;
+import dev.balsa.node.engine.shared.TransactionTable.Outcome;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespArrays;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * A command whose keys belong to several groups, as Loans explains:
+ *
+ *     to each lender  BALSA LEND id home most patience kind watched (database key mark) * watched key ...
+ *                         (database key deadline value) of what is there; nil: a watched key has changed. Kind is
+ *                         VALUES, NAMES (no value is needed) or ALL (the whole group, and the values of these keys)
+ *                     BALSA PEEK command ...     a read of a group that is lent as a whole
+ *     to the home     BALSA SETTLE, as Settlement shows it
+ *                         the command's reply, and (lender database key deadline value) of each lent key that it has
+ *                         changed; an empty value: it is gone. SETTLEFREE: the command needs no memory
+ *     to each lender  BALSA RETURN id (database key deadline value) ...        1, or 0: it has them back already
+ *     to the home     BALSA OUTCOME id [began]   as SETTLE has replied; nil: the command has not run, and never will
+ *                     BALSA SETTLED [UNHEARD] id ...     all is back at the lenders; replies the log's time
+ *
+ * `began` is that time, from before the first LEND. Where a group cannot do it the error is NOLOAN, and nothing has
+ * happened. With the error TOOLARGE the keys are lent all the same: no state depends on how long a dump is.
+ */
+
+/** How a command runs whose keys belong to several groups. Stateless. */
+final class TwoPhaseCommitCommands {
+    static final Row PREPARE = write("lend", -8, call -> run(call, TwoPhaseCommitCommands::prepare), NOSCRIPT, NO_MULTI)
+            .of("server")
+            .internal()
+            .doc("7.2.0", "O(N), N = bytes", "Lends keys to a command that runs in another group.");
+    static final Row PEEK = read("peek", -3, TwoPhaseCommitCommands::peek, NOSCRIPT, NO_MULTI).of("server").internal()
+            .doc("7.2.0", "that of the command", "Reads a group that is lent as a whole.");
+    static final Row COMMIT =
+            write("settle", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI,
+            DENYOOM).of("server").internal()
+            .doc("7.2.0", "that of the command", "Runs a command with keys that other groups have lent.");
+    static final Row SETTLEFREE =
+            write("settlefree", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI)
+            .of("server").internal()
+            .doc("7.2.0", "that of the command", "As SETTLE, for a command that needs no memory.");
+    static final Row RETURN =
+            write("return", -3, call -> run(call, TwoPhaseCommitCommands::release), NOSCRIPT, NO_MULTI)
+            .of("server").internal()
+            .doc("7.2.0", "O(N), N = bytes", "Gives a group back what it has lent.");
+    static final Row OUTCOME =
+            write("outcome", -3, call -> run(call, TwoPhaseCommitCommands::outcome), NOSCRIPT, NO_MULTI)
+            .of("server").internal()
+            .doc("7.2.0", "O(N), N = bytes", "Says what became of a command, or that it will never run.");
+    static final Row COMMITTED =
+            write("settled", -2, call -> run(call, TwoPhaseCommitCommands::committed), NOSCRIPT, NO_MULTI)
+            .of("server").internal()
+            .doc("7.2.0", "O(N), N = commands", "Forgets commands whose keys are all back.");
+
+    private static final String NOLOAN = "NOLOAN ";
+
+    private TwoPhaseCommitCommands() {}
+
+    private static void run(Call call, Command.Body body) {
+        try {
+            body.run(call);
+        } catch (IllegalArgumentException malformed) {
+            call.reply().error("ERR " + malformed.getMessage());
+        }
+    }
+
+    private static long id(Call call) {
+        return number(call.args(), 2, Long.MAX_VALUE);
+    }
+
+    // -- the lender -----------------------------------------------------------------------------------------------
+
+    private static void prepare(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        long id = id(call);
+        var terms = new TransactionTable.Terms((int) number(args, 3, Integer.MAX_VALUE),
+                (int) number(args, 5, Integer.MAX_VALUE));
+        int most = (int) number(args, 4, Integer.MAX_VALUE);
+        int from = CommandSlots.firstPreparedKey(args);
+        if (from == 0) {
+            throw new IllegalArgumentException("malformed loan");
+        }
+        if (keyspace.source().isFollowed()) {
+            call.reply().error(NOLOAN + "the cluster follows another server");
+            return;
+        }
+        if (!areUnchanged(args, from, keyspace)) {
+            call.reply().nilArray();
+            return;
+        }
+        BitSet slots = new BitSet();
+        slots.set(0, TransactionTable.WHOLE + 1, args.is(CommandSlots.PREPARE_KIND_AT, "ALL"));
+        for (int i = from; i < args.count(); i++) {
+            slots.set(Slots.slot(args, i));
+        }
+        if (!keyspace.transactions().prepare(id, terms, slots)) {
+            call.reply().error("TRYAGAIN the keys are lent");
+        } else {
+            replyValues(call, args.is(CommandSlots.PREPARE_KIND_AT, "NAMES") ? args.count() : from, most);
+        }
+    }
+
+    private static void replyValues(Call call, int from, int most) {
+        Args args = call.args();
+        RespWriter reply = call.reply();
+        int mark = reply.arrayLater();
+        int words = 0;
+        int left = most;
+        for (int i = from; i < args.count(); i++) {
+            for (int index = 0; index < call.keyspace().databases(); index++) {
+                Database database = call.keyspace().database(index);
+                int ref = database.find(args.array(), args.offset(i), args.length(i));
+                if (ref == Keyspace.MISSING) {
+                    continue;
+                }
+                byte[] value = DumpPayload.dump(database, ref, left);
+                if (value == null || value.length > left) {
+                    reply.truncate(mark);
+                    reply.error("TOOLARGE " + RemoteKeyRules.tooLarge(args.copy(i), left));
+                    return;
+                }
+                left -= value.length;
+                reply.bulk(index);
+                reply.bulk(args, i);
+                reply.bulk(database.expireAtMillis(ref));
+                reply.bulk(value);
+                words += VALUE_WORDS;
+            }
+        }
+        reply.arrayLength(mark, words);
+    }
+
+    private static void peek(Call call) {
+        Args words = CommitRequest.tail(call.args(), 2);
+        Command command = Transaction.find(call.context().commands(), words, true);
+        if (command == null) {
+            call.reply().error("ERR '" + words.text(0) + "' is no read");
+        } else {
+            Execution.run(command, call.with(words));
+        }
+    }
+
+    /** The watchers stay: their client leaves when all is over. */
+    private static boolean areUnchanged(Args args, int to, Keyspace keyspace) {
+        boolean unchanged = true;
+        for (int i = CommandSlots.PREPARE_KIND_AT + 2; i < to; i += 3) {
+            int database = (int) number(args, i, keyspace.databases() - 1L);
+            long mark = number(args, i + 2, Long.MAX_VALUE);
+            unchanged &= keyspace.marks().holds(database, args.array(), args.offset(i + 1), args.length(i + 1), mark,
+                    keyspace.logMillis());
+        }
+        return unchanged;
+    }
+
+    private static void release(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        if ((args.count() - 3) % VALUE_WORDS != 0) {
+            throw new IllegalArgumentException("malformed return");
+        }
+        if (!keyspace.transactions().giveBack(id(call))) {
+            call.reply().integer(0);
+            return;
+        }
+        int at = 3;
+        for (; at < args.count() && args.number(at + 2) == TransactionTable.COMMAND; at += VALUE_WORDS) {
+            repeat(call, (int) number(args, at, keyspace.databases() - 1L), args.copy(at + 3));
+        }
+        keyspace.transactions().remoteKeys().begin();
+        CrossGroupExecution.put(args, at, args.count(), keyspace);
+        keyspace.transactions().remoteKeys().end();
+        if (keyspace.transactions().takePassedOver()) {
+            keyspace.waiters().recheckAll();
+        }
+        keyspace.readers().recheckAll();
+        call.reply().integer(1);
+    }
+
+    /** Runs here, too, what the home has done to whole databases; its client has the reply. */
+    private static void repeat(Call call, int database, byte[] text) {
+        Args words = new Args();
+        boolean decoded = RespArrays.decode(text, 0, text.length, words) == text.length;
+        Command command = decoded ? Transaction.find(call.context().commands(), words, false) : null;
+        if (command != null) {
+            int from = call.reply().length();
+            Execution.run(command, call.with(words).next(database, call.seed()));
+            call.reply().truncate(from);
+        }
+    }
+
+    // -- the home -------------------------------------------------------------------------------------------------
+
+    private static void commit(Call call) {
+        Args args = call.args();
+        Keyspace keyspace = call.keyspace();
+        TransactionTable transactions = keyspace.transactions();
+        long id = id(call);
+        CommitRequest commitRequest = CommitRequest.of(args, keyspace.databases());
+        long began = number(args, 3, Long.MAX_VALUE);
+        int protocol = (int) number(args, 4, 3);
+        // Keys that are on their way here could not be told from the lent ones of their slot.
+        boolean mixed = !commitRequest.wholes().isEmpty()
+                && keyspace.slots().coming().intersects(commitRequest.slots());
+        if (mixed || keyspace.source().isFollowed() || keyspace.slots().isEnded()
+                || !transactions.mayCommit(id, began, keyspace.logMillis())) {
+            call.reply().error("VOID the keys were given back");
+            return;
+        }
+        call.reply().protocol(protocol).array(2);
+        Outcome outcome = new CrossGroupExecution(call, commitRequest).run();
+        transactions.commit(id, outcome);
+        reply(call.reply(), outcome.changes());
+    }
+
+    private static void outcome(Call call) {
+        TransactionTable transactions = call.keyspace().transactions();
+        long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
+        @Nullable Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
+        if (outcome == null && transactions.mayHaveForgotten(began)) {
+            call.reply().error("LOST it is too long ago");
+            return;
+        }
+        if (outcome == null) {
+            call.reply().nilArray();
+            return;
+        }
+        call.reply().array(2);
+        byte[] reply = outcome.reply();
+        if (reply == null) {
+            call.reply().error("LOST the reply is longer than is kept");
+        } else {
+            call.reply().raw(reply, 0, reply.length);
+        }
+        reply(call.reply(), outcome.changes());
+    }
+
+    private static void reply(RespWriter to, List<Change> changes) {
+        to.array((VALUE_WORDS + 1L) * changes.size());
+        for (Change change : changes) {
+            to.bulk(change.participant());
+            to.bulk(change.database());
+            to.bulk(change.key());
+            to.bulk(change.deadlineMillis());
+            to.bulk(change.value());
+        }
+    }
+
+    private static void committed(Call call) {
+        Args args = call.args();
+        TransactionTable transactions = call.keyspace().transactions();
+        transactions.see();
+        if (args.count() == 4 && args.is(2, "UNHEARD")) {
+            transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
+        } else {
+            for (int i = 2; i < args.count(); i++) {
+                transactions.forget(number(args, i, Long.MAX_VALUE));
+            }
+        }
+        call.reply().integer(call.keyspace().logMillis());
+    }
+}

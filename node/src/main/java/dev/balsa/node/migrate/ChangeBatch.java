@@ -1,0 +1,62 @@
+package dev.balsa.node.migrate;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Changes that the target takes at once, each with the place behind it. Used by one thread. */
+final class ChangeBatch {
+    private static final int COMMANDS = 1024;
+    private static final int BYTES = 256 << 10;
+
+    private final GroupTarget target;
+    private final String id;
+    private final List<byte[]> words = new ArrayList<>();
+    private long from;
+    private long to;
+    private long bytes;
+    private int commands;
+
+    /** @param id of what the target follows, from {@code offset} on */
+    ChangeBatch(GroupTarget target, String id, long offset) {
+        this.target = target;
+        this.id = id;
+        from = offset;
+        to = offset;
+    }
+
+    /** @param command empty: only the place and the database change */
+    void add(long end, int database, byte[]... command) {
+        words.add(MigrationTarget.word(Long.toString(end)));
+        words.add(MigrationTarget.word(Integer.toString(database)));
+        words.add(MigrationTarget.word(Integer.toString(command.length)));
+        for (byte[] word : command) {
+            words.add(word);
+            bytes += word.length;
+        }
+        commands++;
+        to = end;
+    }
+
+    /** The place and the database are these, if it was not there yet. */
+    void reach(long end, int database) {
+        if (to < end) {
+            add(end, database);
+        }
+    }
+
+    boolean isLarge() {
+        return commands >= COMMANDS || bytes >= BYTES;
+    }
+
+    /** Has the target take them, soon. */
+    void send() throws IOException {
+        if (commands > 0) {
+            target.apply(id, from, words);
+            from = to;
+            words.clear();
+            commands = 0;
+            bytes = 0;
+        }
+    }
+}

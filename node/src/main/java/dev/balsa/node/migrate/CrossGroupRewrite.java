@@ -1,0 +1,116 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Works out what a command does to keys of several groups, of which none could run it: RENAME, SUNIONSTORE, LMOVE. Used
+ * by one thread.
+ */
+final class CrossGroupRewrite implements AutoCloseable {
+    private static final long ARENA_BYTES = 32L << 30;
+    private static final int RECLAIMED = 1 << 16;
+
+    private final Keyspace keyspace = new Keyspace(1, ARENA_BYTES);
+
+    /**
+     * A key before the command.
+     *
+     * @param payload as DUMP has it, then the deadline; empty: there is no such key
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Value(byte[] key, byte[][] payload) {}
+
+    /** A key that has changed, and the command that does that to it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Change(int database, byte[] key, byte[][] command) {}
+
+    /**
+     * What becomes of the keys, in their order.
+     *
+     * @param done whether one of the groups has it already, and may have gone on: then what fails here was done there
+     */
+    List<Change> run(int database, Args command, List<Value> before, boolean done) {
+        Args words = effective(command);
+        keyspace.clear();
+        while (keyspace.reclaim(RECLAIMED)) {
+            // Gives back what the last command needed.
+        }
+        keyspace.timeOfLoading(System.currentTimeMillis());
+        for (Value value : before) {
+            if (value.payload().length > 0) {
+                var _ = run(keyspace, Args.of(restore(value.key(), value.payload())));
+            }
+        }
+        String problem = run(keyspace, words);
+        if (!problem.isEmpty() && !done) {
+            throw new UserError("the source's command '" + command.text(0) + "' cannot be run here: " + problem);
+        }
+        List<Change> changes = new ArrayList<>();
+        for (Value value : before) {
+            byte[][] now = now(value.key());
+            if (!Arrays.deepEquals(now, value.payload())) {
+                changes.add(new Change(into(command, database), value.key(), now.length > 0 ? restore(value.key(), now)
+                        : new byte[][] {MigrationTarget.word("DEL"), value.key()}));
+            }
+        }
+        return changes;
+    }
+
+    /** The source has run it with success, so its conditions held; they may not hold here, when it is done again. */
+    private static Args effective(Args command) {
+        return switch (command.text(0).toUpperCase(Locale.ROOT)) {
+            case "RENAMENX" -> Args.of(MigrationTarget.word("RENAME"), command.copy(1), command.copy(2));
+            case "COPY" -> Args.of(MigrationTarget.word("COPY"), command.copy(1), command.copy(2),
+                    MigrationTarget.word("REPLACE"));
+            default -> command;
+        };
+    }
+
+    /** COPY source destination DB index: of its keys only the destination changes. */
+    private static int into(Args command, int database) {
+        return command.is(0, "COPY") && command.count() > 4 && command.is(3, "DB") ? (int) command.number(4)
+                : command.is(0, "COPY") && command.count() > 5 ? (int) command.number(5) : database;
+    }
+
+    private static byte[][] restore(byte[] key, byte[][] payload) {
+        return new byte[][] {MigrationTarget.word("RESTORE"), key, payload[1], payload[0],
+                MigrationTarget.word("REPLACE"),
+            MigrationTarget.word("ABSTTL")};
+    }
+
+    /** Returns its error, or nothing. */
+    static String run(Keyspace keyspace, Args words) {
+        Command command = Commands.TABLE.find(words);
+        if (command == null) {
+            return "it is not known";
+        }
+        RespWriter reply = new RespWriter(256);
+        command.run(Commands.call(keyspace, words, reply));
+        return reply.length() == 0 || reply.array()[0] != '-' ? ""
+                : new String(reply.array(), 1, reply.length() - 1, StandardCharsets.ISO_8859_1).strip();
+    }
+
+    private byte[][] now(byte[] key) {
+        Database database = keyspace.database(0);
+        int ref = database.find(key, 0, key.length);
+        return ref == Keyspace.MISSING ? new byte[0][] : new byte[][] {
+            DumpPayload.dump(database, ref), MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};
+    }
+
+    @Override
+    public void close() {
+        keyspace.close();
+    }
+}

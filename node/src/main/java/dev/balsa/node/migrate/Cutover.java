@@ -1,0 +1,209 @@
+package dev.balsa.node.migrate;
+
+import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Ends a migration: the source's writers are held up, its last write is taken over, and the cluster takes writes. If
+ * anything fails before that, nothing has changed. Used by one thread.
+ */
+public final class Cutover {
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final long PAUSE_MILLIS = 5_000;
+    private static final int LOOK_MILLIS = 2;
+    /** More than there can be: the old master refuses writes of clients that have not moved. */
+    private static final String NEVER = "1000000";
+    private static final String FENCE = "min-replicas-to-write";
+
+    /** With a lag of 0, Redis ignores the fence. */
+    private static final String LAG = "min-replicas-max-lag";
+    private static final String PROBE = "balsa-migrate-probe-";
+
+    private final SourceAddress source;
+    private final ConnectOptions access;
+    private final MigrationTarget target;
+    private final Consumer<String> out;
+
+    public Cutover(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
+        this.source = source;
+        this.access = access;
+        this.target = target;
+        this.out = out;
+    }
+
+    /**
+     * One master of the source.
+     *
+     * @param name what the target calls its stream
+     * @param fence how many replicas it wanted for a write
+     * @param lag its min-replicas-max-lag
+     */
+    private record Side(SourceMaster master, RespClient client, MigrationTarget target, String name, String fence,
+            String lag) {
+        RespReply ask(String... words) throws IOException {
+            return master.address().ask(client, words);
+        }
+    }
+
+    public void run() throws IOException, InterruptedException {
+        List<Side> sides = new ArrayList<>();
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            for (SourceMaster master : masters.ask()) {
+                RespClient client = master.address().open(access, TIMEOUT_MILLIS);
+                MigrationTarget mine = target.of(master);
+                sides.add(new Side(master, client, mine, mine.where().id(), setting(master, client, FENCE),
+                        setting(master, client, LAG)));
+                requirePrimary(sides.getLast());
+            }
+            if (sides.stream().anyMatch(side -> side.name().isEmpty())) {
+                goOn(sides);
+                return;
+            }
+            run(sides);
+        } finally {
+            for (Side side : sides) {
+                side.client().close();
+                side.target().close();
+            }
+        }
+    }
+
+    private void run(List<Side> sides) throws IOException, InterruptedException {
+        long since = System.nanoTime();
+        try {
+            for (Side side : sides) {
+                side.ask("CLIENT", "PAUSE", Long.toString(PAUSE_MILLIS), "WRITE");
+            }
+            for (Side side : sides) {
+                await(side, since);
+            }
+            fence(sides, since);
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+            out.accept(target + " takes writes now, after " + millis + " ms without; " + source
+                    + " refuses them (min-replicas-to-write)");
+        } finally {
+            for (Side side : sides) {
+                side.ask("CLIENT", "UNPAUSE");
+            }
+        }
+        for (Side side : sides) {
+            persistFence(side);
+        }
+    }
+
+    /** Some groups take writes already: the others have all that there was, and are to do so, too. */
+    private void goOn(List<Side> sides) throws IOException {
+        if (!target.isFollowing() || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
+            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
+        }
+        target.end();
+        out.accept(target + " takes writes now");
+    }
+
+    private static String setting(SourceMaster master, RespClient client, String name) throws IOException {
+        client.send(RespClient.words("CONFIG", "GET", name));
+        RespReply reply = client.receive();
+        if (reply instanceof RespReply.Error(String line)) {
+            throw new UserError(master.address().refusal(line).getMessage() + ". The source cannot be fenced without"
+                    + " CONFIG: stop its writers, run 'balsa migrate verify', then 'balsa migrate abort'");
+        }
+        return reply instanceof RespReply.Array(var items) && items.size() == 2
+                && items.get(1) instanceof RespReply.Bulk value ? value.text() : "0";
+    }
+
+    /** A fence at a replica would stop no writer. */
+    private static void requirePrimary(Side side) throws IOException {
+        String info = ((RespReply.Bulk) side.ask("INFO", "replication")).text();
+        if (!field(info, "role").equals("master")) {
+            throw new UserError(side.master().address() + " is a replica, and its primary accepts the writes: give"
+                    + " 'balsa migrate finish' the primary's address, " + field(info, "master_host") + ":"
+                    + field(info, "master_port") + ". Nothing has changed");
+        }
+        String probed = probe(side);
+        if (probed.startsWith("NOPERM")) {
+            throw new UserError(side.master().address().refusal(probed).getMessage()
+                    + ": DEL of a key that does not exist proves the fence. Nothing has changed");
+        }
+    }
+
+    /** Tries a write that changes nothing; returns its error, or the empty string. */
+    private static String probe(Side side) throws IOException {
+        BitSet slots = side.master().isAlone() ? null : Slots.parse(side.master().slots());
+        String key = PROBE + UUID.randomUUID();
+        while (slots != null && !slots.get(Slots.slot(MigrationTarget.word(key), 0, key.length()))) {
+            key = PROBE + UUID.randomUUID();
+        }
+        side.client().send(RespClient.words("DEL", key));
+        return side.client().receive() instanceof RespReply.Error(String line) ? line : "";
+    }
+
+    private void persistFence(Side side) throws IOException {
+        side.client().send(RespClient.words("CONFIG", "REWRITE"));
+        if (side.client().receive() instanceof RespReply.Error(String line)) {
+            out.accept("a restart of " + side.master().address() + " would remove the fence (" + line + "): set "
+                    + FENCE + " " + NEVER + " in its configuration");
+        }
+    }
+
+    /** The source takes no writes before the target does: a client that has not moved yet would lose them. */
+    private void fence(List<Side> sides, long since) throws IOException, InterruptedException {
+        try {
+            for (Side side : sides) {
+                if (side.lag().equals("0")) {
+                    side.ask("CONFIG", "SET", LAG, "10");
+                }
+                side.ask("CONFIG", "SET", FENCE, NEVER);
+            }
+            for (Side side : sides) {
+                if (!probe(side).startsWith("NOREPLICAS")) {
+                    throw new UserError(side.master().address() + " does not refuse writes in spite of " + FENCE
+                            + ". Nothing has changed");
+                }
+                // The pause may have ended before the fence stood.
+                await(side, since);
+            }
+            target.end(sides.getFirst().name());
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            if (target.where().id().isEmpty()) {
+                throw new UserError(target + " takes writes by a part of its groups, and " + source
+                        + " refuses them: give the same command again. " + e.getMessage());
+            }
+            for (Side side : sides) {
+                side.ask("CONFIG", "SET", FENCE, side.fence());
+                side.ask("CONFIG", "SET", LAG, side.lag());
+            }
+            throw e;
+        }
+    }
+
+    /** Waits until the target has the master's last write. */
+    private void await(Side side, long since) throws IOException, InterruptedException {
+        String info = ((RespReply.Bulk) side.ask("INFO", "replication")).text();
+        if (!side.master().name(field(info, "master_replid")).equals(side.name())) {
+            throw new UserError(target + " does not follow " + side.master().address()
+                    + ", or has no more than a part of its copy yet");
+        }
+        long last = Long.parseLong(field(info, "master_repl_offset"));
+        while (side.target().where().offset() < last) {
+            if (System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS / 2)) {
+                throw new UserError(target + " is too far behind: is 'balsa migrate' running? Nothing has changed");
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+    }
+
+    private static String field(String info, String name) {
+        String line = info.lines().filter(any -> any.startsWith(name + ":")).findFirst().orElse(":");
+        return line.substring(line.indexOf(':') + 1).strip();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.balsa.raft.jraft;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.CliRequests.ChangePeersRequest;
+import com.alipay.sofa.jraft.rpc.CliRequests.ChangePeersResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
+import com.google.protobuf.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the processes at all configured addresses by which names this one is known and where it is, and hears the same
+ * of them and of those they know. So members find each other when one, or all, have moved, as long as each
+ * configuration names somebody who is there.
+ *
+ * <p>On the wire it is JRaft's ChangePeersRequest, which has no other use here: {@code address/since/id} in the place
+ * of the leader and the names as peers; the answer has the lines of the other's {@link AddressBook}. A process that
+ * does not understand it is older than moving, so it is where its name says.
+ *
+ * <p>Driven by the host's clock; answers on any thread.
+ */
+final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
+    private static final int ASK_MILLIS_MAX = 500;
+    private static final int LOOK_TICKS = 10;
+    private static final int MISSED_TICKS = 20;
+    private static final int MET_TICKS = 100;
+
+    private final JRaftHost host;
+    private final AddressBook book;
+    private final Consumer<List<String>> heard;
+    private final long since = System.currentTimeMillis();
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean asking = new AtomicBoolean();
+    /** When to ask an address next. Owned by whoever has set {@link #asking}. */
+    private final Map<String, Long> next = new HashMap<>();
+
+    private volatile String self = "";
+    private volatile String id = "";
+
+    /** @param heard called after each introduction, with the names of members that are elsewhere than before */
+    AddressExchange(JRaftHost host, AddressBook book, Consumer<List<String>> heard) {
+        // On the transport's control lane, which may block.
+        super(null, ChangePeersResponse.getDefaultInstance());
+        this.host = host;
+        this.book = book;
+        this.heard = heard;
+    }
+
+    /**
+     * A replica here is known by that name and reached at that address.
+     *
+     * @param memberId in the configurations, empty if it has none
+     */
+    void joins(String name, String address, String memberId) {
+        self = address;
+        id = memberId;
+        names.add(name);
+        var _ = book.announced(name, address, since, memberId);
+    }
+
+    /** @param addresses where others may be; asked on a thread that may block */
+    void tick(long now, Supplier<Set<String>> addresses) {
+        if (now % LOOK_TICKS != 1 || !asking.compareAndSet(false, true)) {
+            return;
+        }
+        host.work(() -> {
+            try {
+                for (String address : addresses.get()) {
+                    if (!address.equals(self) && next.getOrDefault(address, 0L) <= now) {
+                        next.put(address, now + (ask(address) ? MET_TICKS : MISSED_TICKS));
+                    }
+                }
+            } finally {
+                asking.set(false);
+            }
+        });
+    }
+
+    /** Returns whether anybody there has answered. */
+    boolean ask(String address) {
+        ChangePeersRequest question = ChangePeersRequest.newBuilder()
+                .setGroupId("")
+                .setLeaderId(self + "/" + since + "/" + id)
+                .addAllNewPeers(names)
+                .build();
+        try {
+            if (host.port().ask(book.at(address), question, ASK_MILLIS_MAX) instanceof ChangePeersResponse answer) {
+                publish(book.learn(answer.getNewPeersList(), names));
+            }
+            return true;
+        } catch (RemotingException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void publish(List<String> news) {
+        news.forEach(name -> LOG.info("raft: member {} is at {}", name, book.addressOf(name)));
+        heard.accept(news);
+    }
+
+    @Override
+    public Message processRequest(ChangePeersRequest request, RpcRequestClosure done) {
+        String[] from = request.getLeaderId().split("/", -1);
+        if (from.length == 3) {
+            long started = Long.parseLong(from[1]);
+            publish(request.getNewPeersList().stream()
+                    .filter(name -> !names.contains(name) && book.announced(name, from[0], started, from[2]))
+                    .toList());
+        }
+        return ChangePeersResponse.newBuilder().addAllNewPeers(book.lines()).build();
+    }
+
+    @Override
+    public String interest() {
+        return ChangePeersRequest.class.getName();
+    }
+}

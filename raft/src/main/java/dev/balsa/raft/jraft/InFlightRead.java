@@ -1,0 +1,56 @@
+package dev.balsa.raft.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import dev.balsa.raft.RaftFailure;
+import dev.balsa.raft.RaftGroup;
+import dev.balsa.raft.StepTimes;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One read barrier on its way. Ends exactly once. Thread-safe by compare-and-set. */
+final class InFlightRead extends ReadIndexClosure {
+    private final JRaftGroup group;
+    private final RaftGroup.ReadDone done;
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private final StepTimes times;
+    private final long sinceNanos = System.nanoTime();
+    final long sinceTick;
+
+    InFlightRead(JRaftGroup group, RaftGroup.ReadDone done, long sinceTick, StepTimes times) {
+        // No timer of JRaft for each read: the group looks after those that take too long.
+        super(-1);
+        this.group = group;
+        this.done = done;
+        this.sinceTick = sinceTick;
+        this.times = times;
+    }
+
+    boolean hasEnded() {
+        return ended.get();
+    }
+
+    @Override
+    public void run(Status status, long index, byte @Nullable [] context) {
+        if (status.isOk()) {
+            ready(index);
+        } else {
+            fail(Failures.ofRead(status, group.leadership().leader()));
+        }
+    }
+
+    void ready(long index) {
+        if (ended.compareAndSet(false, true)) {
+            group.ended(this);
+            times.confirmed(System.nanoTime() - sinceNanos);
+            done.ready(index);
+        }
+    }
+
+    void fail(RaftFailure failure) {
+        if (ended.compareAndSet(false, true)) {
+            group.ended(this);
+            done.failed(failure);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.balsa.raft.jraft;
+
+import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.raft.jraft.TestCluster.Member;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DesiredMembersTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void another_one_takes_the_place_of_a_dead_member() throws Exception {
+        try (var cluster = TestCluster.calm(root, "replace", 3)) {
+            cluster.write(1);
+            Member dead = cluster.follower();
+            dead.close();
+            Member next = cluster.addMember();
+            next.start(List.of());
+            List<String> desired = cluster.members.stream().filter(m -> m != dead).map(m -> m.address).toList();
+            wish(cluster, desired);
+            awaitMembers(cluster, desired);
+            assertThat(next.machine.values()).contains(1L);
+            // It counts: with the leader it is a majority.
+            Member third = cluster.members.stream()
+                    .filter(m -> m != dead && m != next && m != cluster.leader()).findFirst().orElseThrow();
+            third.close();
+            cluster.write(2);
+            next.awaitValue(2);
+        }
+    }
+
+    @Test
+    void nobody_leaves_whom_the_others_need() throws Exception {
+        try (var cluster = TestCluster.calm(root, "needed", 3)) {
+            cluster.write(1);
+            Member leader = cluster.leader();
+            List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
+            others.getFirst().close();
+            await().atMost(TIMEOUT)
+                    .until(() -> leader.group().status().followers().stream().anyMatch(f -> !f.alive()));
+            // Without the other one, which lives, the leader would be alone with a dead one.
+            wish(cluster, List.of(leader.address, others.getFirst().address));
+            assertThatThrownBy(() -> leader.group().changeMembers()).hasMessageContaining("no majority");
+            assertThat(leader.group().peers()).hasSize(3);
+            cluster.write(2);
+        }
+    }
+
+    @Test
+    void a_member_that_has_moved_is_not_looked_for_where_it_was() throws Exception {
+        try (var cluster = new TestCluster(root, "moved", 3, c -> c)) {
+            cluster.ids = cluster.members.stream().collect(Collectors.toMap(m -> m.address, m -> "id of " + m.address));
+            cluster.members.forEach(Member::restart);
+            cluster.calm();
+            Map<String, String> before = cluster.ids;
+            Member moved = cluster.follower();
+            String id = Objects.requireNonNull(before.get(moved.address));
+            moved.close();
+            cluster.move(moved);
+            cluster.ids = Map.of(moved.address, id);
+            moved.restart();
+            Member leader = cluster.leader();
+            AddressBook book = Objects.requireNonNull(leader.host).book();
+            await().atMost(TIMEOUT).until(() -> book.lines().stream()
+                    .anyMatch(line -> line.contains("/" + moved.address + "/") && line.endsWith("/" + id)));
+            // The map may know only where it was, or already where it is.
+            for (Map<String, String> map : List.of(before, after(before, moved.address, id))) {
+                leader.group().setDesiredMembers(map);
+                assertThat(leader.group().hasDesiredMembers()).isTrue();
+                leader.group().changeMembers().get(30, TimeUnit.SECONDS);
+                assertThat(leader.group().members()).hasSize(3);
+            }
+            cluster.write(1);
+            moved.awaitValue(1);
+        }
+    }
+
+    @Test
+    void whoever_is_not_desired_stays_out_although_it_is_configured() throws Exception {
+        try (var cluster = TestCluster.calm(root, "out", 3)) {
+            cluster.write(1);
+            Member gone = cluster.follower();
+            List<String> desired = cluster.members.stream().filter(m -> m != gone).map(m -> m.address).toList();
+            wish(cluster, desired);
+            awaitMembers(cluster, desired);
+            gone.loseData();
+            gone.restart();
+            await().during(Duration.ofSeconds(2)).atMost(TIMEOUT)
+                    .until(() -> gone.group().node() == null && cluster.leader().group().peers().size() == 2);
+            cluster.write(2);
+        }
+    }
+
+    private static Map<String, String> after(Map<String, String> before, String address, String id) {
+        Map<String, String> after = new HashMap<>(before);
+        after.values().remove(id);
+        after.put(address, id);
+        return after;
+    }
+
+    private static void wish(TestCluster cluster, List<String> members) {
+        // None of them has an id that anybody has told.
+        var desired = members.stream().collect(Collectors.toMap(address -> address, address -> "id of " + address));
+        cluster.members.stream().filter(Member::isOpen).forEach(m -> m.group().setDesiredMembers(desired));
+    }
+
+    private static void awaitMembers(TestCluster cluster, List<String> members) {
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+            cluster.leader().group().changeMembers().get(30, TimeUnit.SECONDS);
+            return Set.copyOf(cluster.leader().group().peers()).equals(Set.copyOf(members));
+        });
+    }
+}
