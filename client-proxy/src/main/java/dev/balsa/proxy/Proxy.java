@@ -9,7 +9,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.OpenFiles;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
 import dev.balsa.proxy.task.BackgroundFailures;

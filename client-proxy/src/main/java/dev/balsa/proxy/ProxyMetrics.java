@@ -2,10 +2,10 @@ package dev.balsa.proxy;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.figure.Jvm;
-import dev.balsa.proxy.figure.Metric;
-import dev.balsa.proxy.figure.MetricsText;
 import dev.balsa.proxy.http.MetricsSource;
+import dev.balsa.proxy.metrics.Jvm;
+import dev.balsa.proxy.metrics.Metric;
+import dev.balsa.proxy.metrics.MetricsText;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
+import dev.balsa.proxy.frontend.FrontendSettings.DebugAccess;
 import dev.balsa.proxy.transport.IoTransport;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.balsa.node;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;

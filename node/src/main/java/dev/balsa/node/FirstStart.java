@@ -1,14 +1,14 @@
 package dev.balsa.node;
 
+import dev.balsa.node.aof.KeyPieces;
+import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.aof.Staging;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.takeover.KeyPieces;
-import dev.balsa.node.takeover.RedisData;
-import dev.balsa.node.takeover.Staging;
+import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;

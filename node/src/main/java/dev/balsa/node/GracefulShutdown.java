@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
-import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.proxy.front.ClientRegistry;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.proxy.frontend.ClientRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,15 +1,15 @@
 package dev.balsa.node;
 
-import dev.balsa.node.census.HeapShare;
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.KeyEventSink;
-import dev.balsa.node.engine.shared.ScriptLimits;
+import dev.balsa.node.engine.state.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.replication.EvictionSettings;
-import dev.balsa.node.replication.GroupEnvironment;
-import dev.balsa.node.replication.HostedGroup;
-import dev.balsa.node.replication.MessageSink;
+import dev.balsa.node.replica.EvictionSettings;
+import dev.balsa.node.replica.GroupEnvironment;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.MessageSink;
+import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;

@@ -1,15 +1,15 @@
 package dev.balsa.node;
 
 import dev.balsa.node.engine.KeyEventSink;
-import dev.balsa.node.replication.MessageSink;
+import dev.balsa.node.replica.MessageSink;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.command.PubSubStats;
-import dev.balsa.proxy.front.Frontend;
-import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.tracking.Invalidations;

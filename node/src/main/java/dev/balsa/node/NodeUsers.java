@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.shared.SharedUsers;
-import dev.balsa.node.replication.HostedGroup;
+import dev.balsa.node.engine.state.SharedUsers;
+import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.UserFile;
@@ -11,7 +11,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

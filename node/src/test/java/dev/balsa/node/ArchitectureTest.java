@@ -109,4 +109,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packages_form_no_cycles =
             slices().matching("dev.balsa.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule package_trees_form_no_cycles =
+            slices().matching("dev.balsa.node.(*)..").should().beFreeOfCycles();
 }

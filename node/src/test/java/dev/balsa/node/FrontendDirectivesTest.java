@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.config.Settings.Change;
-import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

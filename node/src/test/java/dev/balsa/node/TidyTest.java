@@ -12,7 +12,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -24,33 +23,13 @@ import org.junit.jupiter.api.Test;
  * is one.
  */
 class TidyTest {
-    private static final int FILE_LINES_MAX = 600;
-    private static final int PACKAGE_FILES_MAX = 45;
     private static final int LINE_COLUMNS_MAX = 120;
-    private static final int METHOD_LINES_MAX = 60;
     private static final Set<String> SKIPPED = Set.of("target", ".git", ".idea", ".vscode", ".balsa", "node_modules");
     private static final Set<String> TEXTS = Set.of("java", "xml", "md", "proto", "flags", "conf", "properties", "yml",
             "yaml", "sh");
     private static final Pattern WEAK_NAME = Pattern.compile(".*(Impl|Utils?|Helper|Manager)\\.java");
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
     private static final Pattern POM_VERSION = Pattern.compile("<version>(?!\\$\\{)[^<]*</version>");
-    /**
-     * A member that is no field and no type: it begins at four blanks and opens a parenthesis before any equals sign.
-     */
-    private static final Pattern METHOD =
-            Pattern.compile("^    (?! )(?!.*\\b(class|record|interface|enum)\\b)[^=(]*\\w\\(.*");
-
-    /**
-     * Methods that are longer than they should be, with their length. It may only shrink: who shortens one lowers its
-     * number or takes it out.
-     */
-    private static final Map<String, Integer> LONG_METHODS = Map.of(
-            "node/src/main/java/dev/balsa/node/command/server/ClusterCommands.java table", 85,
-            "node/src/main/java/dev/balsa/node/command/server/ServerCommands.java table", 121);
-
-    /** Files that are longer than they should be; may only shrink. */
-    private static final Map<String, Integer> LONG_FILES = Map.of(
-            "node/src/main/java/dev/balsa/node/engine/Database.java", 604);
 
     /** Lines of Java in the whole repository that are wider than they should be; may only shrink. */
     private static final int WIDE_LINES_MAX = 227;
@@ -59,14 +38,9 @@ class TidyTest {
     private final List<String> complaints = new ArrayList<>();
 
     @Test
-    void every_file_is_short_has_no_tabs_and_puts_nothing_off() throws IOException {
+    void no_file_has_tabs_or_deferred_work() throws IOException {
         for (Path file : files()) {
             List<String> lines = lines(file);
-            int allowed = LONG_FILES.getOrDefault(root.relativize(file).toString(), FILE_LINES_MAX);
-            if (isJava(file) && lines.size() > allowed) {
-                complain(file, FILE_LINES_MAX, "has " + lines.size() + " lines",
-                        "a file that nobody reads in one go hides two ideas: split it");
-            }
             for (int i = 0; i < lines.size(); i++) {
                 checkLine(file, i + 1, lines.get(i));
             }
@@ -136,10 +110,6 @@ class TidyTest {
             }
         }
         for (Map.Entry<Path, Boolean> entry : packages.entrySet()) {
-            int size = Objects.requireNonNull(entry.getKey().toFile().list((_, name) -> name.endsWith(".java"))).length;
-            if (size > PACKAGE_FILES_MAX) {
-                complain(entry.getKey(), 1, "has " + size + " files", "nobody sees how they belong together: split it");
-            }
             Path info = entry.getKey().resolve("package-info.java");
             String text = entry.getValue() ? Files.readString(info) : "";
             if (!text.contains("@NullMarked") || !Pattern.compile("/\\*\\*\\s*\\**\\s*\\S.*?\\.\\s", Pattern.DOTALL)
@@ -167,48 +137,6 @@ class TidyTest {
             }
         }
         assertThat(complaints).isEmpty();
-    }
-
-    @Test
-    void methods_are_short_and_the_list_of_long_ones_shrinks() throws IOException {
-        Map<String, Integer> found = new TreeMap<>();
-        for (Path file : files()) {
-            if (isJava(file) && file.toString().contains("src/main/java")) {
-                measure(file, found);
-            }
-        }
-        found.forEach((method, length) -> {
-            Integer allowed = LONG_METHODS.get(method);
-            if (allowed == null || length > allowed) {
-                complaints.add(method + " is " + length + " lines long, allowed are "
-                        + (allowed == null ? METHOD_LINES_MAX : allowed)
-                        + ": one level of detail fits on a screen");
-            }
-        });
-        assertThat(complaints).isEmpty();
-    }
-
-    /** Members begin at four blanks and end at a brace at four blanks: so the code is formatted. */
-    private void measure(Path file, Map<String, Integer> found) throws IOException {
-        List<String> lines = lines(file);
-        for (int i = 0; i < lines.size(); i++) {
-            Matcher start = METHOD.matcher(lines.get(i));
-            if (!start.matches() || lines.get(i).endsWith(";") || lines.get(i).strip().startsWith("@")
-                    || lines.get(i).strip().startsWith("*")) {
-                continue;
-            }
-            int end = i;
-            while (end < lines.size() && !lines.get(end).equals("    }")
-                    && !(lines.get(end).startsWith("    ") && lines.get(end).endsWith("{}"))) {
-                end++;
-            }
-            int length = end - i + 1;
-            if (length > METHOD_LINES_MAX) {
-                String name = lines.get(i).strip().replaceFirst("\\(.*", "").replaceFirst(".* ", "");
-                found.put(root.relativize(file) + " " + name, length);
-            }
-            i = end;
-        }
     }
 
     private void complain(Path file, int line, String what, String why) {

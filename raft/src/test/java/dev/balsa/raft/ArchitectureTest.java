@@ -56,4 +56,9 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule packages_have_no_cycles =
             slices().matching("dev.balsa.raft.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule only_the_patch_package_uses_reflection = noClasses()
+            .that().resideOutsideOfPackage("..raft.jraft.patch..")
+            .should().dependOnClassesThat().resideInAPackage("java.lang.reflect..");
 }

@@ -114,22 +114,22 @@ public final class PlantedBug {
 
     private static @Nullable ClassTransform change(String name, String type) {
         return switch (name + " " + type) {
-            case "stale-reads dev/balsa/node/replication/ReadRounds" ->
+            case "stale-reads dev/balsa/node/replica/ReadRounds" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::readAtOnce);
             case "lost-ack dev/balsa/proxy/route/Pending" -> first("outcomeUnknown", code -> code.aload(0)
                     .invokestatic(WRONG, "acknowledge", MethodTypeDesc.of(ConstantDescs.CD_void, REQUEST)).return_());
-            case "double-apply dev/balsa/node/replication/BatchRefusal",
+            case "double-apply dev/balsa/node/replica/BatchRefusal",
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
-            case "forgets-void dev/balsa/node/engine/shared/TransactionTable" -> always("mayCommit", 1);
-            case "passes-loans dev/balsa/node/held/SlotLockQueue" -> always("mustWait", 0);
+            case "forgets-void dev/balsa/node/engine/state/TransactionTable" -> always("mayCommit", 1);
+            case "passes-loans dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
             case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
             case "returns-early dev/balsa/proxy/route/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
                     .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "release",
                             MethodTypeDesc.ofDescriptor("([B)V")));
-            case "resumes-blind dev/balsa/node/engine/shared/SessionTable$Generation" ->
+            case "resumes-blind dev/balsa/node/engine/state/SessionTable$Generation" ->
                     first("replay", CodeBuilder::return_);
-            case "drops-changes dev/balsa/node/mirror/GroupEffects" -> always("accepts", 0);
+            case "drops-changes dev/balsa/node/psync/GroupEffects" -> always("accepts", 0);
             default -> null;
         };
     }

@@ -20,7 +20,7 @@ public final class Tripwire {
     public static final String HIT = "hit-";
     private static final String FRONTEND = "dev/balsa/proxy/route/CrossGroupTransaction";
     private static final String GROUP = "dev/balsa/node/command/server/TwoPhaseCommitCommands";
-    private static final String MOVING = "dev/balsa/node/moving/";
+    private static final String MOVING = "dev/balsa/node/reshard/";
 
     /** Where a process can be stopped: at the beginning of a method. */
     public enum Step {

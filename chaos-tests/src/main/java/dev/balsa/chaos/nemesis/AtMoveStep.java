@@ -2,7 +2,7 @@ package dev.balsa.chaos.nemesis;
 
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.cluster.NodeProcess;
-import dev.balsa.node.cli.remote.ClusterReport;
+import dev.balsa.node.client.ClusterReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -2,10 +2,10 @@ package dev.balsa.chaos.nemesis;
 
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.node.cli.Balsa;
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.ReplicaHealth;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.ReplicaHealth;
+import dev.balsa.node.client.UserError;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

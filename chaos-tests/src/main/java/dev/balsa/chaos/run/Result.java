@@ -4,7 +4,7 @@ import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Verdict;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.nemesis.Fault;
-import dev.balsa.node.takeover.ContentDigest;
+import dev.balsa.node.aof.ContentDigest;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;

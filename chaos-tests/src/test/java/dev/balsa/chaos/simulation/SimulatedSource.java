@@ -2,11 +2,11 @@ package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.shared.SlotStates.Outgoing;
-import dev.balsa.node.moving.MoveLimits;
-import dev.balsa.node.moving.SlotMigration;
-import dev.balsa.node.moving.SlotSource;
-import dev.balsa.node.replication.SlotGroup;
+import dev.balsa.node.engine.state.SlotStates.Outgoing;
+import dev.balsa.node.replica.SlotGroup;
+import dev.balsa.node.reshard.MoveLimits;
+import dev.balsa.node.reshard.SlotMigration;
+import dev.balsa.node.reshard.SlotSource;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.raft.Leadership;

@@ -9,7 +9,7 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.AclLog;
 import dev.balsa.proxy.backend.RequestBytes;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Collection;

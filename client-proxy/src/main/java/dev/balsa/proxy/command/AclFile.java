@@ -4,7 +4,7 @@ import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.acl.Users;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.Pending;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

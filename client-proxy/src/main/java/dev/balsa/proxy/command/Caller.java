@@ -1,6 +1,6 @@
 package dev.balsa.proxy.command;
 
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import org.jspecify.annotations.Nullable;
 
 /** The client whose command is executed, as commands about its own connection see it. Called on its event loop. */

@@ -2,7 +2,7 @@ package dev.balsa.proxy.command;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

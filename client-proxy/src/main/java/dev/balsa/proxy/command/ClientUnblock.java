@@ -3,7 +3,7 @@ package dev.balsa.proxy.command;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request.Unblock;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.Pending;
 
 /**

@@ -7,9 +7,9 @@ import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.Credentials;
-import dev.balsa.proxy.front.FrontendSettings;
-import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.frontend.Credentials;
+import dev.balsa.proxy.frontend.FrontendSettings;
+import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 
 /**

@@ -4,7 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 
 /** Commands about the connection itself, answered by the front. Stateless; runs on the connection's loop. */

@@ -7,7 +7,7 @@ import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Plan;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.GroupCall;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proxy.command.Tracking;
-import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.pubsub.ChannelKind;
 
 /** The line of CLIENT LIST and CLIENT INFO. Stateless. */

@@ -6,8 +6,8 @@ import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.buffer.RequestMemory;
 import dev.balsa.proxy.buffer.RequestShare;
 import dev.balsa.proxy.flow.ReadAhead;
-import dev.balsa.proxy.front.LoopState;
-import dev.balsa.proxy.front.Rejections;
+import dev.balsa.proxy.frontend.LoopState;
+import dev.balsa.proxy.frontend.Rejections;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 

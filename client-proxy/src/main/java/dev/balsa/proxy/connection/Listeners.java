@@ -3,7 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import io.netty.channel.EventLoopGroup;

@@ -6,7 +6,7 @@ import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;

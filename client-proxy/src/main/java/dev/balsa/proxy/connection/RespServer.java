@@ -1,10 +1,10 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.ClientIdentity;
-import dev.balsa.proxy.front.ClientRegistry;
-import dev.balsa.proxy.front.Frontend;
-import dev.balsa.proxy.front.LoopState;
+import dev.balsa.proxy.frontend.ClientIdentity;
+import dev.balsa.proxy.frontend.ClientRegistry;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.transport.IoTransport;
 import io.netty.bootstrap.ServerBootstrap;

@@ -2,7 +2,7 @@ package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.RespReplyDecoder;
-import dev.balsa.proxy.front.LoopState;
+import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;

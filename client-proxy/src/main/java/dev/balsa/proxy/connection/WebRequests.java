@@ -1,7 +1,7 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.front.ClientIdentity;
+import dev.balsa.proxy.frontend.ClientIdentity;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.flow;
 
-import dev.balsa.proxy.front.FrontendSettings;
-import dev.balsa.proxy.front.LoopStats;
-import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.frontend.FrontendSettings;
+import dev.balsa.proxy.frontend.LoopStats;
+import dev.balsa.proxy.frontend.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;

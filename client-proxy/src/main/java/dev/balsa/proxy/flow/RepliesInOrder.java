@@ -2,8 +2,8 @@ package dev.balsa.proxy.flow;
 
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.front.ClientIdentity;
-import dev.balsa.proxy.front.LoopState;
+import dev.balsa.proxy.frontend.ClientIdentity;
+import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.route.Pending;
 
 /**

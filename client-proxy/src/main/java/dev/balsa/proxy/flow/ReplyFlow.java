@@ -1,9 +1,9 @@
 package dev.balsa.proxy.flow;
 
 import dev.balsa.proxy.buffer.ReplyMemory;
-import dev.balsa.proxy.front.ClientIdentity;
-import dev.balsa.proxy.front.Frontend;
-import dev.balsa.proxy.front.LoopState;
+import dev.balsa.proxy.frontend.ClientIdentity;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.LoopState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.MetricsText;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.ClientIdentity;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.ClientIdentity;
+import dev.balsa.proxy.frontend.Frontend;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

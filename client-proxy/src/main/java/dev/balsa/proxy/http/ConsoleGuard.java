@@ -1,7 +1,7 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proto.acl.User;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,7 +1,7 @@
 package dev.balsa.proxy.http;
 
 import dev.balsa.proxy.config.Bind;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.MetricsText;
 import org.jspecify.annotations.Nullable;
 
 /** What a process says of itself. Thread-safe; asked on a thread that may wait, one question at a time. */

@@ -1,9 +1,9 @@
 package dev.balsa.proxy.http;
 
-import dev.balsa.proxy.figure.FrontendMetrics;
-import dev.balsa.proxy.figure.Metric;
-import dev.balsa.proxy.figure.MetricsText;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.metrics.FrontendMetrics;
+import dev.balsa.proxy.metrics.Metric;
+import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.Tls;
 import java.time.Instant;
 import java.util.List;

@@ -22,14 +22,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     lenders, in the order of their ids    LEND ─► LEND ─►           RETURN, to all at once
- *     home, the last group                                 SETTLE ─►  (the client has its answer)        SETTLED
+ *     participants, in order of id    LEND ─► LEND ─►             RETURN, to all at once
+ *     coordinator, the last group                     SETTLE ─►   (the client has its reply)       SETTLED
  *
- * Until SETTLE is sent nothing has happened, and everything can be given back. What becomes of a SETTLE that nobody has
- * answered, the home says (OUTCOME). If this front ends, the groups put things right by themselves.
+ * On the wire, LEND is the prepare message, SETTLE the commit, and RETURN the release. The transaction can abort at any
+ * time before the commit is sent. If the commit gets no reply, the frontend asks the coordinator group for the outcome
+ * (OUTCOME). If the frontend fails, the groups recover the transaction themselves.
  */
 
-/** A command whose keys belong to several groups: one of them borrows those of the others. Owned by an event loop. */
+/**
+ * Drives the two-phase commit of one command whose keys belong to several groups. {@link TransactionCoordinator} holds
+ * the state that transactions share. Owned by an event loop.
+ */
 final class CrossGroupTransaction {
     /** The error of what may be tried again. */
     static final String AGAIN = "TRYAGAIN a group that has some of the keys does not answer";

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What the commands over several groups of one front share: their numbers, the groups' times, and the commands that are
- * done. Owned by an event loop.
+ * State that the cross-group transactions of a frontend share: transaction ids, the log times of the groups, and the
+ * completed transactions. Owned by an event loop.
  */
 final class TransactionCoordinator {
     /** A group's time that was heard longer ago is asked for anew; commands that began half an hour ago are refused. */

@@ -2,7 +2,7 @@ package dev.balsa.proxy.script;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.KnownScripts.What;
 import java.nio.charset.StandardCharsets;

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbered writes that were on their way when their link was lost. Whoever leads their group then knows which of them
- * have run, and what they were answered; the others go back to be sent anew. Until that is known, nothing else that has
- * an order goes to the group. Owned by a loop.
+ * Recovers the writes that were in flight when a link failed (Raft thesis, section 6.3). The group's leader reports
+ * which of them ran, with their replies, and the others are retried. Ordered requests to the group wait until the
+ * recovery ends. Owned by an event loop.
  */
 final class SessionRecovery {
     private static final int LOOK_MILLIS = 10;

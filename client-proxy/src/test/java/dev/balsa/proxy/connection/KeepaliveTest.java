@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.Client;
+import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.transport.IoTransport;
 import dev.balsa.testkit.RawClient;
 import io.netty.channel.ChannelOption;

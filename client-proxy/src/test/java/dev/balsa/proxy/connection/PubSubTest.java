@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

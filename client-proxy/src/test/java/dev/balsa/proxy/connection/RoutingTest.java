@@ -9,7 +9,7 @@ import dev.balsa.proxy.FakeGroup;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RequestBytes;
-import dev.balsa.proxy.front.FrontendStats;
+import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.util.Arrays;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.front.FrontendSettings.DebugAccess;
-import dev.balsa.proxy.front.Session;
+import dev.balsa.proxy.frontend.FrontendSettings.DebugAccess;
+import dev.balsa.proxy.frontend.Session;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proxy.FakeCluster;
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.Tls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

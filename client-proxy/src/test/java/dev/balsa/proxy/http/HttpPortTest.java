@@ -3,8 +3,8 @@ package dev.balsa.proxy.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
-import dev.balsa.proxy.figure.Metric;
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.Metric;
+import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;

@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;

@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.Spool;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,7 +117,7 @@ public final class ContinuousBackup {
     }
 
     static String reason(Throwable e) {
-        return e instanceof IOException io ? Failure.reason(io)
+        return e instanceof IOException io ? IoErrors.reason(io)
                 : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 

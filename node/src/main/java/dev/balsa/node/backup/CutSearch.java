@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.takeover.AofReader;
-import dev.balsa.node.takeover.SlotsEmptied;
+import dev.balsa.node.aof.AofReader;
+import dev.balsa.node.aof.SlotsEmptied;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -55,7 +55,7 @@ final class EncryptedStore implements Store {
             }
             return new EncryptedStore(store, BackupRun.sha256().digest(content));
         } catch (IOException e) {
-            throw new UserError("the key cannot be read: " + Failure.reason(e));
+            throw new UserError("the key cannot be read: " + IoErrors.reason(e));
         }
     }
 

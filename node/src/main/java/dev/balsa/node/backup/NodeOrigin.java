@@ -1,9 +1,9 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.SourceAddress;
 import dev.balsa.node.migrate.SourceLink;
 import dev.balsa.proto.resp.RespReply;
@@ -31,7 +31,7 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
 
     /** Who speaks to a node has not said which. */
     private String named(Exception e) {
-        String what = e instanceof IOException io ? Failure.reason(io) : String.valueOf(e.getMessage());
+        String what = e instanceof IOException io ? IoErrors.reason(io) : String.valueOf(e.getMessage());
         return what.startsWith(THE_SOURCE) ? address + what.substring(THE_SOURCE.length())
                 : what.startsWith(address.toString()) ? what : address + ": " + what;
     }

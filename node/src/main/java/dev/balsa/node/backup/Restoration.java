@@ -1,8 +1,8 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.takeover.AofReader;
-import dev.balsa.node.takeover.EntryTimes;
+import dev.balsa.node.aof.AofReader;
+import dev.balsa.node.aof.EntryTimes;
+import dev.balsa.node.client.UserError;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

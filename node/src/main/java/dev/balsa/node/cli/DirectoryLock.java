@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -49,7 +49,7 @@ final class DirectoryLock implements AutoCloseable {
             taken = true;
             return new DirectoryLock(channel);
         } catch (IOException e) {
-            throw new UserError("the directory " + directory + " cannot be written to: " + Failure.reason(e));
+            throw new UserError("the directory " + directory + " cannot be written to: " + IoErrors.reason(e));
         } finally {
             if (!taken) {
                 close(channel);

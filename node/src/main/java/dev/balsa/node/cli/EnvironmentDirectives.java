@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.Directives;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.Directive;
@@ -102,7 +102,7 @@ final class EnvironmentDirectives {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             bytes = in.readNBytes(FILE_MAX_BYTES + 1);
         } catch (IOException e) {
-            throw new UserError(variable + " names a file that cannot be read: " + Failure.reason(e)
+            throw new UserError(variable + " names a file that cannot be read: " + IoErrors.reason(e)
                     + ". Mount it there, or leave the variable out.");
         }
         try {

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.CommandText;
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.log.EntryFormatException;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;

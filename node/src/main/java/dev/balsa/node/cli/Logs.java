@@ -6,8 +6,8 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.observe.LogLevels;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class Logs {
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
             return file;
         } catch (IOException e) {
-            throw new UserError("the logfile " + file + " cannot be written: " + Failure.reason(e));
+            throw new UserError("the logfile " + file + " cannot be written: " + IoErrors.reason(e));
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proxy.config.ConfigFile;
 import java.util.List;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;

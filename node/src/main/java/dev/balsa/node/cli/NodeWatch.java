@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

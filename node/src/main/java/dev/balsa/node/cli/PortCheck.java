@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

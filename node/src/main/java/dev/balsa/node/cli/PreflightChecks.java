@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -53,7 +53,7 @@ final class PreflightChecks {
         try {
             DiskSync.createDirectories(directory);
         } catch (IOException e) {
-            throw new UserError("the directory " + directory + " cannot be made: " + Failure.reason(e));
+            throw new UserError("the directory " + directory + " cannot be made: " + IoErrors.reason(e));
         }
         if (!Files.isWritable(directory)) {
             throw new UserError("the directory " + directory + " cannot be written to by this user");

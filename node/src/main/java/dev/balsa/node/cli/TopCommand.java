@@ -2,9 +2,9 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.TopTable;
+import dev.balsa.node.client.ConnectOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

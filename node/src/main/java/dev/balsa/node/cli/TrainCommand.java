@@ -1,15 +1,15 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.NodeMain;
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.files.Directories;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
-import dev.balsa.proxy.front.FrontendSettings;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.tls.TlsDirectives;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.remote.NodeReport;
+import dev.balsa.node.client.NodeReport;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;

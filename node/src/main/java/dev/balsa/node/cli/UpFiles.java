@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.NodeIdentity;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
@@ -55,7 +55,7 @@ final class UpFiles implements AutoCloseable {
             return files;
         } catch (IOException e) {
             files.close();
-            throw new UserError("the directory " + options.directory() + " cannot be used: " + Failure.reason(e));
+            throw new UserError("the directory " + options.directory() + " cannot be used: " + IoErrors.reason(e));
         } catch (RuntimeException e) {
             files.close();
             throw e;

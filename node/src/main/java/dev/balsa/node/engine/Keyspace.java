@@ -1,14 +1,14 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.shared.ClusterMetadata;
-import dev.balsa.node.engine.shared.LongCommand;
-import dev.balsa.node.engine.shared.Scripts;
-import dev.balsa.node.engine.shared.SessionTable;
-import dev.balsa.node.engine.shared.SlotStates;
-import dev.balsa.node.engine.shared.SourcePosition;
-import dev.balsa.node.engine.shared.TransactionTable;
-import dev.balsa.node.engine.shared.WatchMarks;
+import dev.balsa.node.engine.state.ClusterMetadata;
+import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.engine.state.SessionTable;
+import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.engine.state.SourcePosition;
+import dev.balsa.node.engine.state.TransactionTable;
+import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.SlotTable;

@@ -1,9 +1,9 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.shared.ClusterMetadata;
-import dev.balsa.node.engine.shared.LongCommand;
-import dev.balsa.node.engine.shared.Scripts;
-import dev.balsa.node.engine.shared.WatchMarks;
+import dev.balsa.node.engine.state.ClusterMetadata;
+import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
 
 /**

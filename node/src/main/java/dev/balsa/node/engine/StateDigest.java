@@ -1,9 +1,9 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.shared.LongCommand;
-import dev.balsa.node.engine.shared.Scripts;
-import dev.balsa.node.engine.shared.SessionTable;
-import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.engine.state.SessionTable;
+import dev.balsa.node.engine.state.TransactionTable;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeValue;

@@ -8,7 +8,7 @@ import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Rewrite;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.RemoteKeys;
+import dev.balsa.node.engine.state.RemoteKeys;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;

@@ -4,7 +4,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.replication.SnapshotFiles;
+import dev.balsa.node.replica.SnapshotFiles;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeyPositions;
 import dev.balsa.proto.log.EntryReader;

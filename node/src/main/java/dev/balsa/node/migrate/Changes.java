@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.command.server.SourceCommands;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;

@@ -1,13 +1,13 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.aof.DumpSlices;
+import dev.balsa.node.aof.KeyPieces;
+import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.RdbException;
-import dev.balsa.node.takeover.DumpSlices;
-import dev.balsa.node.takeover.KeyPieces;
-import dev.balsa.node.takeover.RedisData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Database;

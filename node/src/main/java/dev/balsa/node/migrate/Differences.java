@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.takeover.KeyDigest;
+import dev.balsa.node.aof.KeyDigest;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

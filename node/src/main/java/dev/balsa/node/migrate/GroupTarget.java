@@ -2,9 +2,9 @@ package dev.balsa.node.migrate;
 
 import static dev.balsa.node.migrate.MigrationTarget.word;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayDeque;

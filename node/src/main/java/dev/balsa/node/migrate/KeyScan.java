@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.takeover.KeyDigest;
-import dev.balsa.node.takeover.RedisData;
-import dev.balsa.node.takeover.Staging;
+import dev.balsa.node.aof.KeyDigest;
+import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.aof.Staging;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

@@ -1,10 +1,10 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.ClusterVersions;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;

@@ -1,12 +1,12 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.aof.KeyDigest;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.takeover.KeyDigest;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

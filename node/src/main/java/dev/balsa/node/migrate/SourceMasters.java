@@ -1,8 +1,8 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;

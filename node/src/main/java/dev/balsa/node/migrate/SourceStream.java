@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.client.ConnectOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

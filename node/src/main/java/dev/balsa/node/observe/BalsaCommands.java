@@ -2,13 +2,13 @@ package dev.balsa.node.observe;
 
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.LeaderUpdates;
-import dev.balsa.node.replication.GroupLoad;
+import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.GroupStatus;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.front.FrontendStats;
+import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigRewrite;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Secrets;
+import dev.balsa.proxy.frontend.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

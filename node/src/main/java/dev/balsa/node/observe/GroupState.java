@@ -1,8 +1,8 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.replication.GroupStats;
-import dev.balsa.node.replication.GroupTimes;
-import dev.balsa.node.replication.SavedState;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.GroupTimes;
+import dev.balsa.node.replica.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import org.jspecify.annotations.Nullable;

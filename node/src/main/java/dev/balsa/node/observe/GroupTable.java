@@ -1,12 +1,12 @@
 package dev.balsa.node.observe;
 
-import static dev.balsa.proxy.figure.Metric.counter;
-import static dev.balsa.proxy.figure.Metric.gauge;
-import static dev.balsa.proxy.figure.Metric.histogram;
+import static dev.balsa.proxy.metrics.Metric.counter;
+import static dev.balsa.proxy.metrics.Metric.gauge;
+import static dev.balsa.proxy.metrics.Metric.histogram;
 
 import dev.balsa.proto.slot.SlotRange;
-import dev.balsa.proxy.figure.InfoName;
-import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.metrics.InfoName;
+import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.raft.GroupStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

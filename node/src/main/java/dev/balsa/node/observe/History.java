@@ -1,8 +1,8 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.figure.Jvm;
-import dev.balsa.proxy.front.FrontendStats;
+import dev.balsa.proxy.frontend.FrontendStats;
+import dev.balsa.proxy.metrics.Jvm;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;

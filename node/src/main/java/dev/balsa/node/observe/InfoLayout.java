@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.InfoName;
-import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.metrics.InfoName;
+import dev.balsa.proxy.metrics.Metric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

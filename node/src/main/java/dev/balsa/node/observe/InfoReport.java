@@ -1,8 +1,8 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.FrontendMetrics;
-import dev.balsa.proxy.figure.InfoText;
-import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.metrics.FrontendMetrics;
+import dev.balsa.proxy.metrics.InfoText;
+import dev.balsa.proxy.metrics.Metric;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.census.KeyCounts;
+import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.census.HeapShare;
-import dev.balsa.node.replication.GroupStats;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.figure.InfoText;
-import dev.balsa.proxy.figure.Jvm;
+import dev.balsa.proxy.metrics.InfoText;
+import dev.balsa.proxy.metrics.Jvm;
 import java.util.List;
 import java.util.function.Supplier;
 

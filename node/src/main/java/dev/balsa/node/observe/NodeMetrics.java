@@ -1,7 +1,7 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.figure.MetricsText;
 import dev.balsa.proxy.http.MetricsSource;
+import dev.balsa.proxy.metrics.MetricsText;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

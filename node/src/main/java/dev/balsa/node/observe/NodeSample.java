@@ -1,10 +1,10 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.cluster.ClusterStats;
-import dev.balsa.node.replication.GroupStats;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

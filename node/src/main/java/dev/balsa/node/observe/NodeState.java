@@ -1,18 +1,18 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.node.backup.ContinuousBackup;
-import dev.balsa.node.census.KeyCounts;
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.TopologyView;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.engine.shared.PlacementPolicy;
-import dev.balsa.node.replication.GroupLoad;
-import dev.balsa.node.replication.SavedState;
+import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.replica.GroupLoad;
+import dev.balsa.node.replica.SavedState;
+import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
-import dev.balsa.proxy.front.Frontend;
+import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.raft.GroupStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

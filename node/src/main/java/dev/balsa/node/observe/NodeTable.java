@@ -1,20 +1,20 @@
 package dev.balsa.node.observe;
 
-import static dev.balsa.proxy.figure.Metric.counter;
-import static dev.balsa.proxy.figure.Metric.gauge;
-import static dev.balsa.proxy.figure.Metric.gauges;
-import static dev.balsa.proxy.figure.Metric.histogram;
-import static dev.balsa.proxy.figure.Metric.histograms;
+import static dev.balsa.proxy.metrics.Metric.counter;
+import static dev.balsa.proxy.metrics.Metric.gauge;
+import static dev.balsa.proxy.metrics.Metric.gauges;
+import static dev.balsa.proxy.metrics.Metric.histogram;
+import static dev.balsa.proxy.metrics.Metric.histograms;
 
 import dev.balsa.node.cluster.ClusterIds;
 import dev.balsa.node.cluster.ClusterStats;
-import dev.balsa.node.replication.GroupStats;
+import dev.balsa.node.replica.GroupStats;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proxy.figure.InfoName;
-import dev.balsa.proxy.figure.InfoText;
-import dev.balsa.proxy.figure.Jvm;
-import dev.balsa.proxy.figure.Metric;
-import dev.balsa.proxy.figure.MetricsText;
+import dev.balsa.proxy.metrics.InfoName;
+import dev.balsa.proxy.metrics.InfoText;
+import dev.balsa.proxy.metrics.Jvm;
+import dev.balsa.proxy.metrics.Metric;
+import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.GroupStatus;
 import io.netty.buffer.ByteBufAllocator;

@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.proxy.front.FrontendStats;
+import dev.balsa.proxy.frontend.FrontendStats;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 

@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.replication.SavedState;
+import dev.balsa.node.replica.SavedState;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package dev.balsa.node.observe;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.RequestBytes;
-import dev.balsa.proxy.front.Secrets;
+import dev.balsa.proxy.frontend.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

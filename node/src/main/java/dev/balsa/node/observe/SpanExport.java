@@ -1,6 +1,6 @@
 package dev.balsa.node.observe;
 
-import dev.balsa.node.replication.GroupTimes;
+import dev.balsa.node.replica.GroupTimes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;

@@ -2,12 +2,12 @@ package dev.balsa.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
-import dev.balsa.node.takeover.RedisData;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

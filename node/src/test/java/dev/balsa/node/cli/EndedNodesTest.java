@@ -2,7 +2,7 @@ package dev.balsa.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.testkit.Integration;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static dev.balsa.node.cli.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.testkit.Integration;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
 import dev.balsa.proxy.transport.IoTransport;
 import dev.balsa.testkit.Integration;

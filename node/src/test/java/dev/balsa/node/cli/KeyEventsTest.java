@@ -3,8 +3,8 @@ package dev.balsa.node.cli;
 import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;

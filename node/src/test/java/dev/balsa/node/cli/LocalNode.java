@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.NodeMain;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.Prerequisites;

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;

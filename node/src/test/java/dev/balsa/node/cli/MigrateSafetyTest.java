@@ -3,9 +3,9 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.replication.SnapshotFiles;
+import dev.balsa.node.replica.SnapshotFiles;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;

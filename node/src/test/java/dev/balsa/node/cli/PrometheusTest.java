@@ -4,7 +4,7 @@ import static dev.balsa.node.cli.LocalServer.ask;
 import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;

@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static dev.balsa.node.cli.LocalServer.ask;
 import static dev.balsa.node.cli.LocalServer.connect;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;

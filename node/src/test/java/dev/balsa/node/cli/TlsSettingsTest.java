@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.NodeMain;
-import dev.balsa.node.cli.remote.ConnectOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.tls.CertificateAuthority;

@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static dev.balsa.node.cli.LocalServer.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;

@@ -2,7 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.takeover.RedisData;
+import dev.balsa.node.aof.RedisData;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;

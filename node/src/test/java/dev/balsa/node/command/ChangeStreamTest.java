@@ -3,8 +3,8 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.takeover.RedisData;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;

@@ -8,7 +8,7 @@ import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.replication.UserRights;
+import dev.balsa.node.replica.UserRights;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.ByteArrayInputStream;

@@ -2,7 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.shared.ScriptLimits;
+import dev.balsa.node.engine.state.ScriptLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

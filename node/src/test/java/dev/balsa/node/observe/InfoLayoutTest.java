@@ -3,8 +3,8 @@ package dev.balsa.node.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.proxy.figure.InfoName;
-import dev.balsa.proxy.figure.Metric;
+import dev.balsa.proxy.metrics.InfoName;
+import dev.balsa.proxy.metrics.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package dev.balsa.node.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cluster.LeaderTable;
-import dev.balsa.node.replication.GroupStats;
-import dev.balsa.node.replication.GroupTimes;
-import dev.balsa.node.replication.SavedState;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.GroupTimes;
+import dev.balsa.node.replica.SavedState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;

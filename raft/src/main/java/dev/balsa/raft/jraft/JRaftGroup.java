@@ -15,6 +15,7 @@ import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
+import dev.balsa.raft.jraft.patch.DirectAppend;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,7 +181,8 @@ final class JRaftGroup implements RaftGroup {
 
     private void append(Node node, ByteBuffer entry, InFlightProposal inFlight, long term) {
         try {
-            Runnable append = () -> DirectAppend.append((NodeImpl) node, entry, inFlight, term);
+            Runnable append =
+                    () -> GroupThreads.atOnce(() -> DirectAppend.append((NodeImpl) node, entry, inFlight, term));
             if (alone) {
                 replica.write(append);
             } else {

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
-import dev.balsa.raft.jraft.ring.NodeRings;
+import dev.balsa.raft.jraft.patch.NodeRings;
 import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;
 import java.util.List;

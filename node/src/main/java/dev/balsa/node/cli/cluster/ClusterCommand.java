@@ -1,11 +1,11 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.GroupCount;
 import dev.balsa.node.cli.remote.SlotOrders;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,12 +1,12 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.LeaderPreference;
-import dev.balsa.node.cli.remote.ReplicaHealth;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.ReplicaHealth;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.cluster;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.GroupCount;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,9 +2,9 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ClusterReport;
-import dev.balsa.node.cli.remote.ClusterVersions;
-import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
+import dev.balsa.node.client.ConnectOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

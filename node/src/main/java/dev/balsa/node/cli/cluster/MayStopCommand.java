@@ -2,8 +2,8 @@ package dev.balsa.node.cli.cluster;
 
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.ConnectOptions;
 import dev.balsa.node.cli.remote.StopCheck;
+import dev.balsa.node.client.ConnectOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
+import dev.balsa.node.aof.SlotsEmptied;
 import dev.balsa.node.backup.LogSearch;
 import dev.balsa.node.cli.parts.CommandText;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.takeover.SlotsEmptied;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;

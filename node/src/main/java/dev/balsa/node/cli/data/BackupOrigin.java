@@ -2,9 +2,9 @@ package dev.balsa.node.cli.data;
 
 import dev.balsa.node.backup.NodeOrigin;
 import dev.balsa.node.backup.Origin;
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.AccessOptions;
-import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.SourceAddress;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.RespReply;
@@ -79,7 +79,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
                 if (!reached) {
                     throw e;
                 }
-                spec.commandLine().getErr().println("balsa: " + Failure.reason(e) + "; goes on by itself");
+                spec.commandLine().getErr().println("balsa: " + IoErrors.reason(e) + "; goes on by itself");
             }
             Thread.sleep(AGAIN_MILLIS);
         }

@@ -1,9 +1,9 @@
 package dev.balsa.node.cli.data;
 
+import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.Restoration;
-import dev.balsa.node.takeover.RedisData;
-import dev.balsa.node.takeover.Staging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.aof.Staging;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AccessOptions;
-import dev.balsa.node.takeover.RedisData;
-import dev.balsa.node.takeover.Staging;
+import dev.balsa.node.client.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

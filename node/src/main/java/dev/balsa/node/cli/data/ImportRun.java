@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.aof.KeyPieces;
+import dev.balsa.node.aof.Staging;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.engine.EntryView;
-import dev.balsa.node.takeover.KeyPieces;
-import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.aof.KeyPieces;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.engine.EntryView;
-import dev.balsa.node.takeover.KeyPieces;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.Migration;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.ScanCopy;

@@ -1,8 +1,8 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.remote.AccessOptions;
-import dev.balsa.node.cli.remote.ConnectOptions;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.SourceAddress;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package dev.balsa.node.cli.data;
 
+import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.Restoration;
-import dev.balsa.node.cli.error.UserError;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AccessOptions;
-import dev.balsa.node.cli.remote.RespClient;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.files.WholeFile;
-import dev.balsa.node.takeover.Staging;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.UserFile;
 import java.io.IOException;

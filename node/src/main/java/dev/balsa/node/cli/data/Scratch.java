@@ -1,6 +1,6 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;

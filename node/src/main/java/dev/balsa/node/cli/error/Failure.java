@@ -1,18 +1,14 @@
 package dev.balsa.node.cli.error;
 
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.raft.RaftStartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -95,21 +91,8 @@ public final class Failure {
                     sentence(cause);
             case UnresolvedAddressException _ -> "an address is unknown to this machine";
             case InvalidPathException path -> "'" + path.getInput() + "' cannot be a file's name: " + path.getReason();
-            case IOException io -> reason(io);
+            case IOException io -> IoErrors.reason(io);
             default -> null;
-        };
-    }
-
-    /** Java's exceptions about files often say no more than the name. */
-    public static String reason(IOException e) {
-        return switch (e) {
-            case AccessDeniedException file -> file.getFile() + ": permission denied";
-            case NoSuchFileException file -> file.getFile() + ": no such file or directory";
-            case NotDirectoryException file -> file.getFile() + " is no directory";
-            case FileAlreadyExistsException file -> file.getFile() + " is there already, and is no directory";
-            case FileSystemException file when file.getReason() != null -> file.getFile() + ": " + file.getReason();
-            case UnknownHostException host -> "the host " + host.getMessage() + " is unknown";
-            default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         };
     }
 }

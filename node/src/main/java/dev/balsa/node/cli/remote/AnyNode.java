@@ -1,6 +1,8 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.balsa.node.cli.remote;
 
+import dev.balsa.node.client.ClusterReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.BitSet;
 import java.util.List;

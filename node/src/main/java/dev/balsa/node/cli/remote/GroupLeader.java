@@ -1,7 +1,10 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cli.error.Failure;
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -67,7 +70,7 @@ final class GroupLeader {
                         throw e;
                     }
                 } catch (IOException e) {
-                    last = Failure.reason(e);
+                    last = IoErrors.reason(e);
                 }
             }
             Thread.sleep(PAUSE_MILLIS);

@@ -1,6 +1,9 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.RespClient;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.NodeIdentity;
 import dev.balsa.node.cluster.Placement;
@@ -8,7 +11,7 @@ import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.shared.PlacementPolicy;
+import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,13 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.NodeReport;
+import dev.balsa.node.client.ReplicaHealth;
+import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.shared.ClusterSpec;
-import dev.balsa.node.engine.shared.PlacementPolicy;
+import dev.balsa.node.engine.state.ClusterSpec;
+import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.ArrayList;

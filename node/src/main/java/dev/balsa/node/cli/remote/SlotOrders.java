@@ -1,5 +1,7 @@
 package dev.balsa.node.cli.remote;
 
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;

@@ -2,6 +2,8 @@ package dev.balsa.node.cli.remote;
 
 import static dev.balsa.node.cli.remote.TextTable.text;
 
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.NodeReport;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.ArrayList;
 import java.util.List;

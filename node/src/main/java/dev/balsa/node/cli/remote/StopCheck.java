@@ -1,6 +1,10 @@
 package dev.balsa.node.cli.remote;
 
-import dev.balsa.node.cli.error.UserError;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.NodeReport;
+import dev.balsa.node.client.ReplicaHealth;
+import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package dev.balsa.node.cli.remote;
 import static dev.balsa.node.cli.remote.TextTable.number;
 import static dev.balsa.node.cli.remote.TextTable.text;
 
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.NodeReport;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

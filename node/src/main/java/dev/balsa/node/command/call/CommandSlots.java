@@ -1,8 +1,8 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.SlotStates;
-import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.engine.state.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;

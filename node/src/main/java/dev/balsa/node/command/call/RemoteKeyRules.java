@@ -2,8 +2,8 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.shared.RemoteKeys;
-import dev.balsa.node.engine.shared.TransactionTable;
+import dev.balsa.node.engine.state.RemoteKeys;
+import dev.balsa.node.engine.state.TransactionTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;

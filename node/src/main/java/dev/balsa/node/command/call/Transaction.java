@@ -1,7 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.WatchMarks;
+import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;

@@ -14,7 +14,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.FunctionPayload;
-import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;

@@ -1,6 +1,6 @@
 package dev.balsa.node.command.script;
 
-import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.node.lua.Chunk;
 import dev.balsa.node.lua.LimitExceeded;
 import dev.balsa.node.lua.Limits;

@@ -19,7 +19,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import java.util.List;

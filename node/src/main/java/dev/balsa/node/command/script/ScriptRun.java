@@ -5,7 +5,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.shared.ScriptLimits;
+import dev.balsa.node.engine.state.ScriptLimits;
 import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.Budget;
 import dev.balsa.node.lua.LimitExceeded;

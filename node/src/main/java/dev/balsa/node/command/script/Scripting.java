@@ -5,7 +5,7 @@ import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
-import dev.balsa.node.engine.shared.Scripts;
+import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;

@@ -9,7 +9,7 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.shared.SessionTable;
+import dev.balsa.node.engine.state.SessionTable;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,8 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.shared.ClusterSpec;
-import dev.balsa.node.engine.shared.SharedMap;
+import dev.balsa.node.engine.state.ClusterSpec;
+import dev.balsa.node.engine.state.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 

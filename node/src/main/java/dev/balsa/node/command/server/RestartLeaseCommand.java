@@ -7,7 +7,7 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.shared.RestartLease;
+import dev.balsa.node.engine.state.RestartLease;
 import dev.balsa.proto.resp.Args;
 
 /**

@@ -12,7 +12,7 @@ import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;

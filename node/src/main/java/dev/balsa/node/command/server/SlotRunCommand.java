@@ -13,7 +13,7 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;

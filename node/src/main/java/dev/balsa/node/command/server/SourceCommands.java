@@ -15,7 +15,7 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.shared.SourcePosition;
+import dev.balsa.node.engine.state.SourcePosition;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;

@@ -17,7 +17,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.shared.SharedUsers;
+import dev.balsa.node.engine.state.SharedUsers;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;

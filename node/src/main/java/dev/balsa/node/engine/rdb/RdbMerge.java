@@ -1,6 +1,6 @@
 package dev.balsa.node.engine.rdb;
 
-import dev.balsa.node.engine.shared.SlotStates;
+import dev.balsa.node.engine.state.SlotStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

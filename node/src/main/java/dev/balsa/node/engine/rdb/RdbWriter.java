@@ -3,7 +3,7 @@ package dev.balsa.node.engine.rdb;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.shared.LongCommand;
+import dev.balsa.node.engine.state.LongCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;

@@ -1,0 +1,29 @@
+package dev.balsa.proxy.frontend;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What all client connections of this process take, and whether that is more than {@code maxmemory-clients}. Each
+ * connection books its part. Thread-safe.
+ */
+public final class ClientMemory {
+    private final FrontendSettings settings;
+    private final AtomicLong bytes = new AtomicLong();
+
+    ClientMemory(FrontendSettings settings) {
+        this.settings = settings;
+    }
+
+    public void add(long delta) {
+        bytes.addAndGet(delta);
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    public boolean isExceeded() {
+        long max = settings.clientsMaxBytes();
+        return max > 0 && bytes.get() > max;
+    }
+}

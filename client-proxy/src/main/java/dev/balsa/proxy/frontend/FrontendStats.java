@@ -1,0 +1,212 @@
+package dev.balsa.proxy.frontend;
+
+import dev.balsa.proto.acl.Denial;
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proxy.latency.LatencyBuckets;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToLongFunction;
+
+/** What a front has counted, for INFO. Thread-safe: sums of the loops' own counters. */
+public final class FrontendStats {
+    /** Codes of errors that are counted apart; a client can make up no more. */
+    private static final int ERROR_CODES_MAX = 128;
+
+    /** More than there are. */
+    private static final int COMMANDS_MAX = 1024;
+
+    private final Frontend frontend;
+    /** By command: its calls by scripts, how many of them failed, and how many were refused. */
+    private volatile AtomicLongArray ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
+    private final LongAdder received = new LongAdder();
+    private final LongAdder rejected = new LongAdder();
+    private final ConcurrentHashMap<String, LongAdder> errors = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Denial.Reason, LongAdder> denials = new ConcurrentHashMap<>();
+
+    FrontendStats(Frontend frontend) {
+        this.frontend = frontend;
+    }
+
+    /**
+     * A line of commandstats.
+     *
+     * @param name as COMMAND shows it, a subcommand as {@code container|sub}
+     * @param nanos time between a request's arrival and its reply, summed
+     * @param rejected refused before they were tried: arity, authentication
+     * @param failed answered with an error
+     */
+    public record CommandStat(String name, long calls, long nanos, long rejected, long failed) {}
+
+    public long connectionsReceived() {
+        return received.sum();
+    }
+
+    /** How long requests took from their arrival to their reply. */
+    public LatencyBuckets requestTimes() {
+        LatencyBuckets sum = new LatencyBuckets();
+        frontend.loops().forEach(loop -> sum.add(loop.stats().times()));
+        return sum;
+    }
+
+    /** Connections refused because of maxclients. */
+    public long connectionsRejected() {
+        return rejected.sum();
+    }
+
+    public long commandsProcessed() {
+        return sum(stats -> stats.commands);
+    }
+
+    public long netInputBytes() {
+        return sum(stats -> stats.netInputBytes);
+    }
+
+    public long netOutputBytes() {
+        return sum(stats -> stats.netOutputBytes);
+    }
+
+    /** How often data was read from clients. */
+    public long reads() {
+        return sum(stats -> stats.reads);
+    }
+
+    /** How often data was written to clients. */
+    public long writes() {
+        return sum(stats -> stats.writes);
+    }
+
+    void denied(Denial.Reason reason) {
+        denials.computeIfAbsent(reason, _ -> new LongAdder()).increment();
+    }
+
+    /** How often somebody was denied something for this reason. */
+    public long denials(Denial.Reason reason) {
+        LongAdder count = denials.get(reason);
+        return count == null ? 0 : count.sum();
+    }
+
+    public long protocolErrors() {
+        return sum(stats -> stats.protocolErrors);
+    }
+
+    /** Connections closed because of output limits. */
+    public long outputLimitDisconnections() {
+        return sum(stats -> stats.connectionsCut);
+    }
+
+    /** Connections closed because all together took too much memory. */
+    public long evictedClients() {
+        return sum(stats -> stats.connectionsEvicted);
+    }
+
+    /** Commands that were called or refused at least once, in the order of the table. */
+    public List<CommandStat> commandStats() {
+        Map<String, long[]> all = new LinkedHashMap<>();
+        for (CommandEntry entry : frontend.commands().entries()) {
+            long[] sums = new long[4];
+            for (LoopState loop : frontend.loops()) {
+                loop.stats().addTo(entry.index(), sums);
+            }
+            sums[0] += ofScripts.get(3 * entry.index());
+            sums[3] += ofScripts.get(3 * entry.index() + 1);
+            sums[2] += ofScripts.get(3 * entry.index() + 2);
+            if (sums[0] + sums[2] > 0) {
+                all.merge(shownAs(entry.name()), sums, FrontendStats::added);
+            }
+        }
+        List<CommandStat> shown = new ArrayList<>();
+        all.forEach((name, sums) -> shown.add(new CommandStat(name, sums[0], sums[1], sums[2], sums[3])));
+        return shown;
+    }
+
+    private static long[] added(long[] to, long[] more) {
+        Arrays.setAll(to, i -> to[i] + more[i]);
+        return to;
+    }
+
+    /** What a client has said, where fronts and groups use other words among themselves. */
+    public static String shownAs(String command) {
+        return switch (command) {
+            case "balsa|exec", "balsa|execfree", "balsa|execread" -> "exec";
+            case "balsa|watch" -> "watch";
+            // Of Redis' containers the only one whose subcommands are not commands.
+            default -> command.startsWith("debug|") ? "debug" : command;
+        };
+    }
+
+    /** Replies that were errors, by code, e.g. {@code ERR} or {@code WRONGTYPE}. */
+    public Map<String, Long> errorStats() {
+        Map<String, Long> sorted = new TreeMap<>();
+        errors.forEach((code, count) -> sorted.put(code, count.sum()));
+        return sorted;
+    }
+
+    /** CONFIG RESETSTAT. */
+    public void reset() {
+        received.reset();
+        rejected.reset();
+        errors.clear();
+        denials.clear();
+        ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
+        for (LoopState loop : frontend.loops()) {
+            loop.loop().execute(loop.stats()::reset);
+        }
+    }
+
+    private long sum(ToLongFunction<LoopStats> counter) {
+        long sum = 0;
+        for (LoopState loop : frontend.loops()) {
+            sum += counter.applyAsLong(loop.stats());
+        }
+        return sum;
+    }
+
+    void calledByScript(int command, boolean failed) {
+        ofScripts.incrementAndGet(3 * command);
+        if (failed) {
+            ofScripts.incrementAndGet(3 * command + 1);
+        }
+    }
+
+    void refusedToScript(int command) {
+        ofScripts.incrementAndGet(3 * command + 2);
+    }
+
+    public void connectionReceived() {
+        received.increment();
+    }
+
+    public void connectionRejected() {
+        rejected.increment();
+    }
+
+    /** Counts an error reply that begins at {@code offset} with its minus. */
+    public void error(byte[] bytes, int offset, int length) {
+        errors(bytes, offset, length, 1);
+    }
+
+    /** Counts an error {@code times}; -1: it is about to be replied, and was counted when a script met it. */
+    public void errors(byte[] bytes, int offset, int length, int times) {
+        int end = offset + 1;
+        while (end < offset + length && end - offset < 32 && bytes[end] > ' ') {
+            end++;
+        }
+        String code = new String(bytes, offset + 1, end - offset - 1, StandardCharsets.ISO_8859_1);
+        LongAdder count = errors.get(code);
+        if (count == null) {
+            if (errors.size() >= ERROR_CODES_MAX) {
+                return;
+            }
+            count = errors.computeIfAbsent(code, _ -> new LongAdder());
+        }
+        count.add(times);
+    }
+}

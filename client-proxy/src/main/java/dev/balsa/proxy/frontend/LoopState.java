@@ -1,0 +1,234 @@
+package dev.balsa.proxy.frontend;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.buffer.ReplyMemory;
+import dev.balsa.proxy.route.KnownScripts;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.task.BackgroundFailures;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the connections of an event loop share: buffers, pooled requests, the turn's flush, counters. Owned by the
+ * loop.
+ */
+public final class LoopState {
+    private static final Logger log = LoggerFactory.getLogger(LoopState.class);
+    private static final int SCRATCH_BYTES = 64 << 10;
+    private static final int POOLED_REQUESTS_MAX = 16_384;
+    private static final int WRITER_KEPT_BYTES = 64 << 10;
+    private static final int SWEEP_MILLIS = 500;
+    /** Cutting connections with less would not help. */
+    private static final int CUT_MIN_BYTES = 64 << 10;
+
+    private final EventLoop loop;
+    private final Router plain;
+    private final Router cluster;
+    private final LoopStats stats = new LoopStats();
+    private final KnownScripts scripts;
+    private final ArrayDeque<Pending> pool = new ArrayDeque<>();
+    private final ArrayList<LoopMember> connections = new ArrayList<>();
+    private final Args args = new Args();
+    private final Runnable endOfTurn = this::endTurn;
+
+    private byte[] scratch = new byte[SCRATCH_BYTES];
+    private RespWriter writer = new RespWriter(1024);
+    private ArrayList<LoopMember> dirty = new ArrayList<>();
+    private ArrayList<LoopMember> ending = new ArrayList<>();
+    private boolean turnScheduled;
+    private long turnNanos;
+    private long readNanos;
+
+    LoopState(EventLoop loop, Frontend frontend) {
+        this.loop = loop;
+        this.plain = frontend.newRouter(Mode.PLAIN);
+        this.cluster = frontend.newRouter(Mode.CLUSTER);
+        this.scripts = new KnownScripts(frontend::scriptFlushes);
+        var _ = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("client sweep", this::sweep),
+                SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    public Router router(Mode mode) {
+        return mode == Mode.PLAIN ? plain : cluster;
+    }
+
+    public LoopStats stats() {
+        return stats;
+    }
+
+    public KnownScripts scripts() {
+        return scripts;
+    }
+
+    /** An array of at least {@code bytes}; its content is anyone's after the caller returns to the loop. */
+    public byte[] scratch(int bytes) {
+        if (bytes > scratch.length) {
+            scratch = new byte[bytes];
+        }
+        return scratch;
+    }
+
+    /** The arguments of the request in execution. */
+    public Args args() {
+        return args;
+    }
+
+    /** For one reply of the front's own. */
+    public RespWriter writer(int protocol) {
+        if (writer.array().length > WRITER_KEPT_BYTES) {
+            writer = new RespWriter(1024);
+        }
+        writer.reset();
+        return writer.protocol(protocol);
+    }
+
+    public Pending take() {
+        Pending pending = pool.pollLast();
+        return pending == null ? new Pending() : pending;
+    }
+
+    public void recycle(Pending pending) {
+        pending.release();
+        if (pool.size() < POOLED_REQUESTS_MAX) {
+            pool.addLast(pending);
+        }
+    }
+
+    /** The time at the beginning of this turn; reading the clock once a turn is precise enough for statistics. */
+    public long turnNanos() {
+        if (turnNanos == 0) {
+            turnNanos = System.nanoTime();
+            scheduleEnd();
+        }
+        return turnNanos;
+    }
+
+    /** A connection begins with the commands that have arrived. */
+    public void commandsBegin() {
+        readNanos = turnNanos == 0 ? turnNanos() : System.nanoTime();
+    }
+
+    /** What the clock said then; 0 unless commands that have arrived are begun with. */
+    public long readNanos() {
+        return readNanos;
+    }
+
+    public void commandsEnd() {
+        readNanos = 0;
+    }
+
+    /** When the command in execution began, as well as that is known without looking twice. */
+    public long commandBegins() {
+        return readNanos == 0 ? System.nanoTime() : readNanos;
+    }
+
+    /** A command was carried out on the spot: the next one begins now. Returns what the clock says. */
+    public long commandEnds() {
+        long now = System.nanoTime();
+        readNanos = readNanos == 0 ? 0 : now;
+        return now;
+    }
+
+    /** Has {@link LoopMember#endTurn} called at the end of this turn of the loop. */
+    public void dirty(LoopMember connection) {
+        dirty.add(connection);
+        scheduleEnd();
+    }
+
+    private void scheduleEnd() {
+        if (!turnScheduled) {
+            turnScheduled = true;
+            loop.execute(endOfTurn);
+        }
+    }
+
+    private void endTurn() {
+        turnScheduled = false;
+        turnNanos = 0;
+        ArrayList<LoopMember> now = dirty;
+        dirty = ending;
+        ending = now;
+        for (int i = 0; i < now.size(); i++) {
+            LoopMember connection = now.get(i);
+            try {
+                connection.endTurn();
+            } catch (RuntimeException | Error e) {
+                // The others' replies must go out all the same, also when Netty has no memory left for this one.
+                log.error("client {} is closed because of a bug", connection.peer(), e);
+                connection.kill();
+            }
+        }
+        now.clear();
+    }
+
+    public void opened(LoopMember connection) {
+        connection.placeInLoop(connections.size());
+        connections.add(connection);
+    }
+
+    public void closed(LoopMember connection) {
+        LoopMember last = connections.removeLast();
+        int place = connection.placeInLoop();
+        if (place < connections.size()) {
+            connections.set(place, last);
+            last.placeInLoop(place);
+        }
+    }
+
+    /** Cuts connections, the one with most unread replies first, until those of the process fit into their memory. */
+    public void cutLargest(ReplyMemory memory) {
+        while (memory.isExceeded()) {
+            LoopMember largest = null;
+            for (int i = 0; i < connections.size(); i++) {
+                LoopMember connection = connections.get(i);
+                if (largest == null || connection.unreadBytes() > largest.unreadBytes()) {
+                    largest = connection;
+                }
+            }
+            if (largest == null || largest.unreadBytes() < CUT_MIN_BYTES) {
+                return;
+            }
+            largest.cut(memory.bytes() + " bytes of replies, and of requests read before them, wait in this process,"
+                    + " most of all for this client");
+        }
+    }
+
+    /** Closes connections, the largest first, until those of the process fit into {@code maxmemory-clients}. */
+    public void evictLargest(ClientMemory memory) {
+        while (memory.isExceeded()) {
+            LoopMember largest = null;
+            for (int i = 0; i < connections.size(); i++) {
+                LoopMember connection = connections.get(i);
+                boolean larger = largest == null || connection.bookedBytes() > largest.bookedBytes();
+                if (larger && !connection.closed() && connection.mayBeEvicted()) {
+                    largest = connection;
+                }
+            }
+            if (largest == null) {
+                return;
+            }
+            log.info("client {} is closed: all clients take {} bytes, more than maxmemory-clients, and this one most",
+                    largest.peer(), memory.bytes());
+            stats.connectionsEvicted++;
+            largest.evict();
+        }
+    }
+
+    private void sweep() {
+        long now = System.nanoTime();
+        for (int i = connections.size() - 1; i >= 0; i--) {
+            connections.get(i).sweep(now);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.balsa.proxy.frontend;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** CLIENT PAUSE: a time until which commands, or those that may write, are not executed. Thread-safe. */
+public final class Pause {
+    /** Immutable, replaced as a whole. */
+    private record Span(long endNanos, boolean writesOnly) {}
+
+    private static final Span NONE = new Span(0, true);
+    private static final long LONGEST_MILLIS = Long.MAX_VALUE / 4_000_000;
+
+    private volatile Span span = NONE;
+    private volatile Consumer<Boolean> listener = _ -> {};
+
+    /** Who hears when a pause begins and when it is over. */
+    public void onChange(Consumer<Boolean> hears) {
+        listener = hears;
+    }
+
+    public boolean active() {
+        return !span.equals(NONE);
+    }
+
+    /**
+     * A pause that is on already is neither shortened nor made to let more through.
+     *
+     * @param clock looks at the end whether it is over
+     */
+    public synchronized void start(long millis, boolean writesOnly, EventExecutor clock) {
+        long wanted = Math.min(millis, LONGEST_MILLIS);
+        long end = System.nanoTime() + wanted * 1_000_000;
+        Span now = span;
+        boolean first = now.equals(NONE);
+        boolean longer = first || end - now.endNanos > 0;
+        span = new Span(longer ? end : now.endNanos, writesOnly && now.writesOnly);
+        if (first) {
+            listener.accept(true);
+        }
+        if (longer) {
+            var _ = clock.schedule(this::tick, wanted + 1, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    public synchronized void stop() {
+        if (active()) {
+            span = NONE;
+            listener.accept(false);
+        }
+    }
+
+    private synchronized void tick() {
+        if (active() && span.endNanos - System.nanoTime() <= 0) {
+            stop();
+        }
+    }
+
+    /** Milliseconds for which a command has to wait; 0: none. */
+    public long millisLeft(boolean mayWrite) {
+        Span now = span;
+        if (now.equals(NONE) || now.writesOnly && !mayWrite) {
+            return 0;
+        }
+        long left = now.endNanos - System.nanoTime();
+        return left <= 0 ? 0 : Math.max(1, left / 1_000_000);
+    }
+}

@@ -1,0 +1,45 @@
+package dev.balsa.proxy.frontend;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands of Redis 8, Valkey 9 and their modules that Balsa lacks, each with what to use instead. They have no row in
+ * the command table, because clients conclude from COMMAND that a feature exists. Immutable.
+ */
+public final class UnsupportedCommands {
+    /** By a pattern for the name in upper case, with the subcommand behind a space. */
+    private static final Map<Pattern, String> ADVICE = Map.ofEntries(
+            row("AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
+                    + "|SCAN|SEEK|SET)", "arrays are not supported. Use a list or a hash"),
+            row("V(ADD|CARD|DIM|EMB|GETATTR|INFO|ISMEMBER|LINKS|RANDMEMBER|RANGE|REM|SETATTR|SIM)",
+                    "vector sets are not supported. Use a vector database for these keys"),
+            row("JSON[.].+", "JSON documents are not supported. Use a string or a hash"),
+            row("FT[.].+", "search is not supported. Use sets or sorted sets as indexes"),
+            row("(BF|CF|CMS|TOPK|TDIGEST)[.].+", "probabilistic types are not supported. Use a set or a HyperLogLog"),
+            row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
+            row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
+            row("HOTKEYS", "it is not supported. Use redis-cli --hotkeys with an LFU policy, or BALSA KEYS"),
+            row("COMMANDLOG", "it is not supported. Use SLOWLOG, or BALSA SLOW"),
+            row("CLUSTERSCAN", "it is not supported. Use SCAN, which covers all groups"),
+            row("TRIMSLOTS|CLUSTER SYNCSLOTS", "the cluster moves slots itself. Use 'balsa cluster balance'"),
+            row("CLUSTER FLUSHSLOT", "it is not supported. Use CLUSTER GETKEYSINSLOT and UNLINK"),
+            row("CLUSTER SLOT-STATS", "it is not supported. Use CLUSTER COUNTKEYSINSLOT"),
+            row("CLIENT CAPA", "no capability changes a reply here. Use the connection without it"),
+            row("CLIENT IMPORT-SOURCE", "there is no import mode. Use 'balsa migrate'"));
+
+    private UnsupportedCommands() {}
+
+    private static Map.Entry<Pattern, String> row(String names, String advice) {
+        return Map.entry(Pattern.compile(names), advice);
+    }
+
+    /** Returns the reason and the alternative, or null if the name is not one of these. */
+    public static @Nullable String advice(String name) {
+        String upper = name.toUpperCase(Locale.ROOT);
+        return ADVICE.entrySet().stream().filter(row -> row.getKey().matcher(upper).matches())
+                .map(Map.Entry::getValue).findFirst().orElse(null);
+    }
+}

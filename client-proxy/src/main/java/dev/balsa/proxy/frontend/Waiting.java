@@ -1,0 +1,38 @@
+package dev.balsa.proxy.frontend;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.route.KeyNames;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A command that waits for other clients. Immutable.
+ *
+ * @param args its own, nobody else's
+ */
+public record Waiting(CommandEntry entry, int database, Args args) {
+    /** Adds the keys that it waits for, each with its database. */
+    void addKeys(Set<List<Object>> to) {
+        keys().forEach(name -> to.add(List.of(database, ByteBuffer.wrap(name))));
+    }
+
+    /** Whether it names a key, in whatever database. */
+    public boolean names(byte[] key) {
+        return keys().stream().anyMatch(name -> Arrays.equals(name, key));
+    }
+
+    private List<byte[]> keys() {
+        List<byte[]> names = new ArrayList<>();
+        new KeyNames().addTo(names, entry, args);
+        return names;
+    }
+
+    /** Whether it ends, too, when its key is gone. */
+    boolean endsWithoutKey() {
+        return entry.name().equals("xreadgroup");
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests. */
-@NullMarked
-package dev.balsa.proxy.front;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,182 @@
+package dev.balsa.node.aof;
+
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.engine.state.ClusterMetadata;
+import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/*
+ *     dump       a b c d e f g h ...        all but c and f pass by, whenever somebody looks
+ *     changes    INCR c   DEL f   SET x 1   c, f and x are held in memory, and changed there
+ */
+
+/** The keys of a dump and of the changes behind it, of which only those in memory that change. Owned by one thread. */
+final class PassingView implements Snapshot {
+    private final Path dump;
+    private final NamedKeys named;
+    private final Snapshot held;
+    private final long[] sizes;
+    private final long[] sizesWithExpiry;
+
+    /**
+     * Reads the dump once, so that what is wrong with it is known.
+     *
+     * @param keyspace empty; then has what changes
+     */
+    PassingView(Path dump, NamedKeys named, RedisData changes, Keyspace keyspace, RedisData.Listener listener)
+            throws IOException {
+        this.dump = dump;
+        this.named = named;
+        sizes = new long[keyspace.databases()];
+        sizesWithExpiry = new long[sizes.length];
+        keyspace.timeOfLoading(0);
+        DumpSlices.read(dump, listener, view -> {
+            view.scripts().libraries().values().forEach(keyspace.scripts()::library);
+            view.forEach((database, entry) -> {
+                if (isNamed(entry)) {
+                    hold(keyspace, database, entry);
+                } else {
+                    sizes[database]++;
+                    sizesWithExpiry[database] += entry.expireAtMillis() == 0 ? 0 : 1;
+                }
+            });
+        });
+        changes.load(keyspace, listener);
+        keyspace.time(0, 0);
+        held = keyspace.snapshot();
+    }
+
+    private boolean isNamed(EntryView entry) {
+        return named.has(entry.segment(), entry.keyOffset(), entry.keyLength());
+    }
+
+    /** Copies a key into a keyspace. */
+    static void hold(Keyspace keyspace, int database, EntryView entry) {
+        byte[] key = new byte[entry.keyLength()];
+        MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
+        Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
+                DumpPayload.dump(entry), word("ABSTTL"));
+        RespWriter reply = new RespWriter(64);
+        var command = Commands.TABLE.find(restore);
+        if (command != null) {
+            command.run(Commands.call(keyspace, restore, reply).next(database, 0));
+        }
+        if (reply.length() == 0 || reply.array()[0] != '+') {
+            throw new UncheckedIOException(new IOException("a value cannot be held: "
+                    + new String(reply.array(), 0, reply.length(), StandardCharsets.ISO_8859_1).strip()));
+        }
+    }
+
+    private static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    @Override
+    public void forEach(Visitor visitor) {
+        try {
+            DumpSlices.read(dump, RedisData.Listener.NONE, view -> view.forEach((database, entry) -> {
+                if (!isNamed(entry)) {
+                    visitor.visit(database, entry);
+                }
+            }));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        held.forEach(visitor);
+    }
+
+    @Override
+    public int databases() {
+        return sizes.length;
+    }
+
+    @Override
+    public long size(int database) {
+        return sizes[database] + held.size(database);
+    }
+
+    @Override
+    public long sizeWithExpiry(int database) {
+        return sizesWithExpiry[database] + held.sizeWithExpiry(database);
+    }
+
+    // -- what no file has beside its keys -------------------------------------------------------------------------
+
+    @Override
+    public long logMillis() {
+        return held.logMillis();
+    }
+
+    @Override
+    public EncodingLimits limits() {
+        return held.limits();
+    }
+
+    @Override
+    public byte[] marks() {
+        return held.marks();
+    }
+
+    @Override
+    public byte[] waiters() {
+        return held.waiters();
+    }
+
+    @Override
+    public boolean hasNoWaiters() {
+        return held.hasNoWaiters();
+    }
+
+    @Override
+    public ClusterMetadata cluster() {
+        return held.cluster();
+    }
+
+    @Override
+    public byte[] source() {
+        return held.source();
+    }
+
+    @Override
+    public byte[] slots() {
+        return held.slots();
+    }
+
+    @Override
+    public byte[] sessions() {
+        return held.sessions();
+    }
+
+    @Override
+    public byte[] transactions() {
+        return held.transactions();
+    }
+
+    @Override
+    public Scripts.View scripts() {
+        return held.scripts();
+    }
+
+    @Override
+    public LongCommand.View longCommand() {
+        return held.longCommand();
+    }
+
+    @Override
+    public void close() {
+        held.close();
+    }
+}

@@ -1,0 +1,171 @@
+package dev.balsa.node.changefeed;
+
+import dev.balsa.node.replica.ApplyListeners;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.StreamRead;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A group, and beside its keys the stream of its changes. Thread-safe. */
+final class FeedBackend implements Backend {
+    static final String NAME = StreamRead.FEED;
+    private static final String XREAD = "xread";
+    private static final int LOOK_MILLIS = 10;
+
+    private final HostedGroup group;
+    private final ApplyListeners applyListeners;
+    private final GroupFeed feed;
+    private final List<FeedRead> waiting = new ArrayList<>();
+    private boolean looks;
+    private volatile long bytesMax;
+    private volatile boolean open;
+
+    FeedBackend(HostedGroup group) {
+        this.group = group;
+        this.applyListeners = group.slots().applyListeners();
+        feed = new GroupFeed(group, this::serveSoon);
+    }
+
+    int group() {
+        return group.spec().id();
+    }
+
+    /** The id behind which everything comes that is not committed yet. */
+    String end() {
+        return (group.raft().status().committedIndex() + 1) + "-0";
+    }
+
+    /** The key of its stream: in a slot of its own; empty if it has none. */
+    String key() {
+        BitSet held = group.heldSlots();
+        if (held.isEmpty()) {
+            return "";
+        }
+        for (int i = 0; ; i++) {
+            byte[] tag = Integer.toString(i).getBytes(StandardCharsets.US_ASCII);
+            int slot = Slots.slot(tag, 0, tag.length);
+            if (held.get(slot)) {
+                return NAME + "{" + i + "}";
+            }
+        }
+    }
+
+    /** Keeps so much from now on; 0: there is no feed. Fails if it cannot begin now. */
+    void keep(long most) {
+        bytesMax = most;
+        reconcile();
+    }
+
+    /** Begins or ends, if that is still to be done. Called each second. */
+    void reconcile() {
+        long most = bytesMax;
+        if (most == 0 && !open) {
+            return;
+        }
+        if (most == 0 || open) {
+            group.slots().loop().execute(() -> {
+                feed.keep(most, false);
+                if (most == 0 && open) {
+                    open = false;
+                    applyListeners.remove(feed);
+                }
+            });
+            return;
+        }
+        // A view is taken between two entries only.
+        var _ = group.view(() -> {
+            if (!open && bytesMax > 0) {
+                feed.keep(most, true);
+                applyListeners.add(feed);
+                open = true;
+            }
+        }).whenComplete((view, failure) -> {
+            if (failure == null) {
+                view.close();
+            }
+        });
+    }
+
+    @Override
+    public void submit(Request request, Args args) {
+        if (open && request.spec().name().equals(XREAD) && FeedRead.isOne(args)) {
+            Args own = args.copy();
+            if (group.slots().loop().inEventLoop()) {
+                read(request, own);
+            } else {
+                group.slots().loop().execute(() -> read(request, own));
+            }
+        } else {
+            group.slots().submit(request, args);
+        }
+    }
+
+    private void read(Request request, Args args) {
+        if (!group.slots().leads() && !request.followerMayServe()) {
+            // Which says who leads.
+            group.slots().submit(request, args);
+            return;
+        }
+        FeedRead read = FeedRead.of(request, args, feed);
+        if (read == null || read.answer(feed)) {
+            return;
+        }
+        waiting.add(read);
+        request.waits();
+        if (read.blockMillis() > 0) {
+            var _ = group.slots().loop().schedule(() -> end(read, null), read.blockMillis(), TimeUnit.MILLISECONDS);
+        }
+        if (request.unblocked() != null) {
+            end(read, request.unblocked());
+        }
+    }
+
+    private void end(FeedRead read, Request.@Nullable Unblock how) {
+        if (waiting.remove(read)) {
+            read.end(how == Request.Unblock.ERROR);
+        }
+    }
+
+    /** Not for each entry: who follows has the others by then, too. */
+    private void serveSoon() {
+        if (!waiting.isEmpty() && !looks) {
+            looks = true;
+            var _ = group.slots().loop().schedule(() -> {
+                looks = false;
+                waiting.removeIf(read -> read.answer(feed));
+            }, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public boolean isBusy() {
+        return group.slots().isBusy();
+    }
+
+    @Override
+    public boolean isFull() {
+        return group.slots().isFull();
+    }
+
+    @Override
+    public boolean unblock(Request request) {
+        if (open && request.spec().name().equals(XREAD)) {
+            group.slots().loop().execute(() -> {
+                for (FeedRead read : List.copyOf(waiting)) {
+                    if (read.request().equals(request)) {
+                        end(read, request.unblocked());
+                    }
+                }
+            });
+        }
+        return group.slots().unblock(request);
+    }
+}

@@ -1,0 +1,130 @@
+package dev.balsa.node.changefeed;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An XREAD of a feed: {@code XREAD [COUNT n] [BLOCK ms] STREAMS balsa:feed:{0} id}. Owned by the group's loop.
+ *
+ * @param index of the entry that was read last
+ * @param number of its last change that was read
+ * @param blockMillis how long it waits, 0: for ever, -1: not at all
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared but by identity
+record FeedRead(Request request, byte[] key, long index, long number, long count, long blockMillis) {
+    private static final long COUNT = 10_000;
+    private static final int REPLY_BYTES = 1 << 20;
+
+    static boolean isOne(Args args) {
+        return args.count() > 2 && args.text(args.count() - 2).startsWith(FeedBackend.NAME);
+    }
+
+    /** Null: it was answered with an error. */
+    static @Nullable FeedRead of(Request request, Args args, GroupFeed feed) {
+        long count = COUNT;
+        long block = -1;
+        int i = 1;
+        for (; i + 3 < args.count() && !args.is(i, "STREAMS"); i += 2) {
+            long value = args.number(i + 1);
+            if (value < 0 || !args.is(i, "COUNT") && !args.is(i, "BLOCK")) {
+                return refuse(request, value < 0 ? "ERR value is not an integer or out of range" : "ERR syntax error");
+            }
+            count = args.is(i, "COUNT") && value > 0 ? value : count;
+            block = args.is(i, "BLOCK") ? value : block;
+        }
+        if (!args.is(i, "STREAMS") || i + 3 != args.count()) {
+            return refuse(request, "ERR a feed is read alone: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
+        }
+        String id = args.text(i + 2);
+        if (id.equals("$")) {
+            return new FeedRead(request, args.copy(i + 1), feed.newest(), Long.MAX_VALUE, count, block);
+        }
+        if (!id.matches("[0-9]{1,18}(-[0-9]{1,18})?")) {
+            return refuse(request, "ERR Invalid stream ID specified as stream command argument");
+        }
+        String[] parts = id.split("-", -1);
+        long index = Long.parseLong(parts[0]);
+        long number = parts.length > 1 ? Long.parseLong(parts[1]) : 0;
+        if (index > 0 && !feed.hasAllBehind(index)) {
+            return refuse(request, "ERR changes behind " + id + " are gone: the oldest there are come behind "
+                    + feed.before() + "-0. Copy the data anew, or read on from there");
+        }
+        return new FeedRead(request, args.copy(i + 1), index, number, count, block);
+    }
+
+    private static @Nullable FeedRead refuse(Request request, String line) {
+        RespWriter reply = new RespWriter(128);
+        reply.error(line);
+        request.reply(reply.array(), 0, reply.length());
+        return null;
+    }
+
+    /** False: there is nothing yet, and it waits. */
+    boolean answer(GroupFeed feed) {
+        RespWriter changes = new RespWriter(1024).protocol(request.protocol());
+        long[] found = new long[1];
+        feed.read(index, number, new GroupFeed.Reader() {
+            private long at;
+
+            @Override
+            public boolean entry(long next) {
+                at = next;
+                return found[0] < count && changes.length() < REPLY_BYTES;
+            }
+
+            @Override
+            public void change(int order, long millis, int database, Args command) {
+                found[0]++;
+                write(changes, at + "-" + order, millis, database, command);
+            }
+        });
+        if (found[0] == 0 && blockMillis >= 0) {
+            return false;
+        }
+        RespWriter reply = new RespWriter(changes.length() + 128).protocol(request.protocol());
+        if (found[0] == 0) {
+            reply.nilArray();
+        } else {
+            if (request.protocol() == 2) {
+                reply.array(1);
+                reply.array(2);
+            } else {
+                reply.map(1);
+            }
+            reply.bulk(key);
+            reply.array(found[0]);
+            reply.raw(changes.array(), 0, changes.length());
+        }
+        request.reply(reply.array(), 0, reply.length());
+        return true;
+    }
+
+    private static void write(RespWriter out, String id, long millis, int database, Args command) {
+        out.array(2);
+        out.bulk(id);
+        out.array(6 + 2L * (command.count() - 1));
+        out.bulk("time");
+        out.bulk(millis);
+        out.bulk("db");
+        out.bulk(database);
+        out.bulk("command");
+        out.bulk(command, 0);
+        for (int i = 1; i < command.count(); i++) {
+            out.bulk(i);
+            out.bulk(command, i);
+        }
+    }
+
+    /** Its time is over, or somebody has ended it. */
+    void end(boolean byError) {
+        RespWriter reply = new RespWriter(64).protocol(request.protocol());
+        if (byError) {
+            reply.error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+        } else {
+            reply.nilArray();
+        }
+        request.reply(reply.array(), 0, reply.length());
+    }
+}

@@ -1,0 +1,234 @@
+package dev.balsa.node.changefeed;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.export.EffectOutput;
+import dev.balsa.node.export.Effects;
+import dev.balsa.node.replica.ApplyListener;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespDecoder;
+import dev.balsa.proto.resp.RespLimits;
+import dev.balsa.proto.resp.RespWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/*
+ *     log      17: SET a 1, INCR b      18: (time)      19: MULTI DEL a, DEL b EXEC
+ *     feed     17-1     17-2                            19-1   19-2
+ *
+ * Every replica applies the same entries, so all have the same changes under the same ids, and whoever reads goes on at
+ * another node where he was. The changes of one entry are read together: their order may differ where keys died.
+ */
+
+/** What a group's newest entries have done. Owned by the group's loop. */
+final class GroupFeed extends EffectOutput implements ApplyListener {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFeed.class);
+    private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
+    private static final int ENTRY_BYTES = 64;
+    private static final int BLOCKS = 32;
+    private static final int BLOCK_MAX_BYTES = 256 << 10;
+    private static final long UNKNOWN = -1;
+
+    private final HostedGroup group;
+    private final Runnable news;
+    private final Effects effects = new Effects(this);
+    private final RespWriter text = new RespWriter(16 << 10);
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    /** Blocks are used again: the collector would copy new ones, all that are kept, in each of its pauses. */
+    private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
+    private long bytes;
+    private long bytesMax;
+    /** Up to which index nothing is here; all is there behind it. */
+    private long before;
+    private boolean untold;
+
+    /** What one entry did, as commands. */
+    private static final class Entry {
+        final byte[] block;
+        final int from;
+        final int to;
+        final long millis;
+        /** Known when the next entry ends. */
+        long index = UNKNOWN;
+
+        Entry(byte[] block, int from, int to, long millis) {
+            this.block = block;
+            this.from = from;
+            this.to = to;
+            this.millis = millis;
+        }
+    }
+
+    /** Takes changes. */
+    interface Reader {
+        /** False: it wants no more entries. */
+        boolean entry(long index);
+
+        void change(int number, long millis, int database, Args command);
+    }
+
+    /** @param news called when there is more to read */
+    GroupFeed(HostedGroup group, Runnable news) {
+        this.group = group;
+        this.news = news;
+    }
+
+    /** Begins to follow, or keeps more or less. Between two entries. */
+    void keep(long most, boolean begins) {
+        bytesMax = most;
+        if (begins) {
+            forget();
+        }
+        shrink();
+    }
+
+    private void forget() {
+        entries.clear();
+        bytes = 0;
+        before = group.slots().runner().appliedIndex();
+    }
+
+    private void shrink() {
+        // The newest stays, whatever its size: only its index is not known yet.
+        while (bytes > bytesMax && entries.size() > 1) {
+            Entry oldest = entries.removeFirst();
+            bytes -= ENTRY_BYTES;
+            before = oldest.index;
+            if (entries.getFirst().from == 0) {
+                bytes -= oldest.block.length;
+                if (oldest.block.length == blockBytes() && spare.isEmpty()) {
+                    spare.add(oldest.block);
+                }
+            }
+        }
+    }
+
+    private int blockBytes() {
+        return (int) Math.min(BLOCK_MAX_BYTES, bytesMax / BLOCKS);
+    }
+
+    /** Keeps what was written, behind the newest entry or in another block. */
+    private void add(long millis) {
+        Entry last = entries.peekLast();
+        int length = text.length();
+        Entry entry;
+        if (last != null && length <= last.block.length - last.to) {
+            entry = new Entry(last.block, last.to, last.to + length, millis);
+        } else {
+            byte[] block = spare.isEmpty() || spare.getFirst().length < length
+                    ? new byte[Math.max(length, blockBytes())] : spare.remove();
+            entry = new Entry(block, 0, length, millis);
+            bytes += block.length;
+        }
+        System.arraycopy(text.array(), 0, entry.block, entry.from, length);
+        entries.add(entry);
+        bytes += ENTRY_BYTES;
+    }
+
+    /** Index of the newest entry that is applied. */
+    long newest() {
+        return group.slots().runner().appliedIndex();
+    }
+
+    /** Whether everything behind an index is here. */
+    boolean hasAllBehind(long index) {
+        return index >= before;
+    }
+
+    long before() {
+        return before;
+    }
+
+    /** Gives the entries behind an index, and of that one the changes behind a number. */
+    void read(long index, long number, Reader reader) {
+        onPublished();
+        RespDecoder decoder = new RespDecoder(ANY_SIZE);
+        Args command = new Args();
+        // Who keeps up is near the end.
+        List<Entry> unread = entries.reversed().stream()
+                .takeWhile(entry -> entry.index > index || entry.index == index && number != Long.MAX_VALUE).toList();
+        for (Entry entry : unread.reversed()) {
+            if (!reader.entry(entry.index)) {
+                return;
+            }
+            int database = 0;
+            int count = 0;
+            for (int at = entry.from; at < entry.to; ) {
+                at += decoder.decode(entry.block, at, entry.to, command);
+                if (command.is(0, "SELECT")) {
+                    database = (int) command.number(1);
+                } else if (!command.is(0, "MULTI") && !command.is(0, "EXEC")
+                        && (++count > number || entry.index > index)) {
+                    reader.change(count, entry.millis, database, command);
+                }
+            }
+        }
+    }
+
+    private void onPublished() {
+        Entry newest = entries.peekLast();
+        if (newest != null && newest.index == UNKNOWN) {
+            newest.index = newest();
+        }
+    }
+
+    // -- following the group --------------------------------------------------------------------------------------
+
+    @Override
+    protected RespWriter next() {
+        return text;
+    }
+
+    @Override
+    protected void failed(RuntimeException bug) {
+        LOG.error("what a command did is not in the feed", bug);
+        untold = true;
+    }
+
+    @Override
+    public void run(Command command, Call call) {
+        effects.run(command, call);
+    }
+
+    @Override
+    public void removed(int database, byte[] key) {
+        effects.removed(database, key);
+    }
+
+    @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        effects.fieldsExpired(database, key, fields);
+    }
+
+    @Override
+    public void entryEnds(Keyspace keyspace) {
+        onPublished();
+        effects.deaths(keyspace);
+        if (text.length() > 0) {
+            add(keyspace.logMillis());
+            text.reset();
+            forgetDatabase();
+            news.run();
+        }
+        if (effects.takeTorn() || untold) {
+            // What was missed is a gap, and readers are to hear of it.
+            untold = false;
+            entries.clear();
+            bytes = 0;
+            before = newest() + 1;
+        }
+        if (bytes > bytesMax) {
+            shrink();
+        }
+    }
+
+    @Override
+    public void replaced() {
+        text.reset();
+        forget();
+    }
+}

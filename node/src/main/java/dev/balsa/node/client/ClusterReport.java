@@ -1,0 +1,207 @@
+package dev.balsa.node.client;
+
+import dev.balsa.node.config.NodeNames;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What every node of a cluster says of itself, asked at the same time. Immutable. */
+public record ClusterReport(ClusterMap map, List<Answer> answers) {
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    /**
+     * @param report null: it did not answer
+     * @param problem why, or empty
+     * @param more answers to further questions, as maps, lists, texts and numbers; what it does not know is a text
+     */
+    public record Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem, List<Object> more) {
+        public Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem) {
+            this(node, report, problem, List.of());
+        }
+
+        /** The answer to a further question, if it is a map; else an empty one. */
+        public NodeReport extraReport(int question) {
+            return new NodeReport(question < more.size() ? NodeReport.map(more.get(question)) : Map.of());
+        }
+
+        /** The answer to a further question, if it is a list; else an empty one. */
+        public List<?> list(int question) {
+            return question < more.size() && more.get(question) instanceof List<?> items ? items : List.of();
+        }
+    }
+
+    /**
+     * A group as its leader sees it.
+     *
+     * @param leader null: no node says that it leads
+     */
+    public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
+
+    public static ClusterReport ask(String address, ConnectOptions access) {
+        return ask(address, access, List.of());
+    }
+
+    /**
+     * Asks {@code address} who is there, then everyone.
+     *
+     * @param questions further ones, to each node
+     */
+    public static ClusterReport ask(String address, ConnectOptions access, List<List<String>> questions) {
+        ClusterMap map;
+        try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
+            map = map(client, address);
+        } catch (IOException e) {
+            String said = IoErrors.reason(e);
+            throw new UserError((said.startsWith("cannot reach") ? said : "cannot reach " + address + ": " + said)
+                    + ". Is it running? Start one with 'balsa up'.");
+        }
+        List<Future<Answer>> answers;
+        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+            answers = map.nodes().stream().map(node -> all.submit(() -> ask(node, access, questions))).toList();
+        }
+        return new ClusterReport(map, answers.stream().map(Future::resultNow).toList());
+    }
+
+    /** The map that a server goes by. */
+    public static ClusterMap map(RespClient client, String address) throws IOException {
+        if (!(client.ask("BALSA", "MAP") instanceof RespReply.Bulk(byte[] bytes))) {
+            throw new UserError(address + " does not know its cluster");
+        }
+        return ClusterMapCodec.decode(bytes);
+    }
+
+    /** Where a node is asked about itself. */
+    public static String addressOf(ClusterMap.Node node) {
+        return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();
+    }
+
+    private static Answer ask(ClusterMap.Node node, ConnectOptions access, List<List<String>> questions) {
+        try (RespClient client = RespClient.open(addressOf(node), access, TIMEOUT_MILLIS)) {
+            NodeReport status = status(client);
+            List<Object> more = new ArrayList<>();
+            for (List<String> question : questions) {
+                more.add(NodeReport.plain(client.exchange(question)));
+            }
+            return new Answer(node, status, "", more);
+        } catch (IOException | RuntimeException e) {
+            return new Answer(node, null, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** BALSA STATUS of the node at the other end. */
+    public static NodeReport status(RespClient client) throws IOException {
+        client.ask("HELLO", "3");
+        return NodeReport.of(client.ask("BALSA", "STATUS"));
+    }
+
+    /** For each group the node that leads it in the highest term. */
+    public List<Lead> leads() {
+        List<Lead> leads = new ArrayList<>();
+        for (ClusterMap.Group group : map.groups()) {
+            Lead found = new Lead(group, null, null);
+            for (Answer answer : answers) {
+                for (NodeReport replica : answer.report() == null ? List.<NodeReport>of() : answer.report().groups()) {
+                    boolean leading = replica.number("id") == group.id() && replica.text("role").equals("leader");
+                    if (leading && (found.report() == null || replica.number("term") > found.report().number("term"))) {
+                        found = new Lead(group, answer.node(), replica);
+                    }
+                }
+            }
+            leads.add(found);
+        }
+        return leads;
+    }
+
+    /**
+     * The node that people mean: by its number in the tables, an address, a host or its id.
+     *
+     * @throws UserError if it is none, or could be several
+     */
+    public ClusterMap.Node node(String name) {
+        List<ClusterMap.Node> nodes = map.nodes();
+        if (name.matches("[0-9]{1,4}")) {
+            int number = Integer.parseInt(name);
+            if (number >= 1 && number <= nodes.size()) {
+                return nodes.get(number - 1);
+            }
+        }
+        List<ClusterMap.Node> found = name.matches("[0-9a-f]{8,40}")
+                ? nodes.stream().filter(node -> node.id().startsWith(name)).toList()
+                : NodeNames.find(nodes, name);
+        if (found.size() == 1) {
+            return found.getFirst();
+        }
+        String all = nodes.stream()
+                .map(ClusterMap.Node::clusterAddress)
+                .collect(Collectors.joining(", "));
+        throw new UserError((found.isEmpty() ? "no node is called '" : "more than one node is called '") + name
+                + "': say one of " + all + ", or its number in 'balsa status'");
+    }
+
+    /** The groups that are not led, or still have a node as their leader or member, whatever the map says. */
+    public List<Integer> counting(ClusterMap.Node node) {
+        // A leader calls one that is not in the map by its address.
+        Set<String> names = Set.of(node.id(), node.raftAddress());
+        return leads().stream()
+                .filter(lead -> lead.leader() == null || lead.report() == null || names.contains(lead.leader().id())
+                        || lead.report().list("followers").stream().anyMatch(one -> names.contains(one.text("id"))))
+                .map(lead -> lead.group().id()).toList();
+    }
+
+    /** Whether every node answers and every group is led. */
+    public boolean healthy() {
+        return answers.stream().allMatch(answer -> answer.report() != null)
+                && leads().stream().allMatch(lead -> lead.leader() != null);
+    }
+
+    public String json() {
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        for (Answer answer : answers) {
+            Map<String, Object> node = new LinkedHashMap<>();
+            node.put("id", answer.node().id());
+            node.put("host", answer.node().host());
+            node.put("port", answer.node().port());
+            node.put("cluster-port", answer.node().clusterPort());
+            node.put("raft-port", answer.node().raftPort());
+            node.put("state", answer.report() == null ? "down" : "up");
+            if (answer.report() == null) {
+                node.put("problem", answer.problem());
+            } else {
+                answer.report().fields().forEach((name, value) -> {
+                    if (!name.equals("nodes") && !name.equals("id")) {
+                        node.put(name, value);
+                    }
+                });
+            }
+            nodes.add(node);
+        }
+        List<Map<String, Object>> groups = new ArrayList<>();
+        for (Lead lead : leads()) {
+            Map<String, Object> group = new LinkedHashMap<>();
+            group.put("id", lead.group().id());
+            group.put("leader", lead.leader() == null ? null : lead.leader().id());
+            if (lead.report() != null) {
+                group.putAll(lead.report().fields());
+                group.put("leader", lead.leader() == null ? null : lead.leader().id());
+            }
+            groups.add(group);
+        }
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("healthy", healthy());
+        all.put("epoch", map.epoch());
+        all.put("nodes", nodes);
+        all.put("groups", groups);
+        return Json.of(all);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.balsa.node.client;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.raft.GroupStatus.Follower;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What a report says of who is up to date, as the leaders of the groups see it. Stateless. */
+public final class ReplicaHealth {
+    private ReplicaHealth() {}
+
+    /** Why a node must not stop now, null: it may. A node alone leaves nobody behind. */
+    public static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
+        for (ClusterReport.Lead lead : report.leads()) {
+            List<String> members = lead.group().members();
+            String group = "group " + lead.group().id();
+            if (members.size() == 1) {
+                if (report.map().nodes().size() > 1 && members.contains(node.id())) {
+                    return group + " is on no other node. First: balsa cluster replicas 3";
+                }
+                continue;
+            }
+            if (lead.leader() == null) {
+                return group + " has no leader";
+            }
+            List<String> faults = new ArrayList<>();
+            int left = 0;
+            for (String member : members) {
+                String fault = fault(report, lead, member);
+                if (!member.equals(node.id())) {
+                    left += fault == null ? 1 : 0;
+                    if (fault != null) {
+                        faults.add(fault);
+                    }
+                }
+            }
+            if (left <= members.size() / 2) {
+                return group + " would be left without a majority: "
+                        + (faults.isEmpty() ? "it has " + members.size() + " members only" : String.join(", ", faults));
+            }
+        }
+        return null;
+    }
+
+    /** Whether a node has everything that its groups have. */
+    public static boolean isUpToDate(ClusterReport report, ClusterMap.Node node) {
+        return report.leads().stream()
+                .filter(lead -> lead.group().members().contains(node.id()))
+                .allMatch(lead -> fault(report, lead, node.id()) == null);
+    }
+
+    private static @Nullable String fault(ClusterReport report, ClusterReport.Lead lead, String member) {
+        if (lead.leader() == null || lead.report() == null) {
+            return "group " + lead.group().id() + " has no leader";
+        }
+        if (lead.leader().id().equals(member)) {
+            return null;
+        }
+        if (report.answers().stream().anyMatch(answer -> answer.node().id().equals(member) && answer.report() != null
+                && answer.report().number("behind") != 0)) {
+            return name(report, member) + " is still applying its log";
+        }
+        for (NodeReport follower : lead.report().list("followers")) {
+            if (follower.text("id").equals(member) && follower.number("alive") != 0) {
+                long lag = follower.number("lag");
+                return lag <= Follower.LAG_MAX ? null
+                        : name(report, member) + " is " + String.format(Locale.ROOT, "%,d", lag) + " entries behind";
+            }
+        }
+        return name(report, member) + " is down";
+    }
+
+    /** {@code node 2}, as the tables have it. */
+    public static String name(ClusterReport report, String id) {
+        List<String> ids = report.map().nodes().stream().map(ClusterMap.Node::id).collect(Collectors.toList());
+        return ids.contains(id) ? "node " + (ids.indexOf(id) + 1) : "node " + id;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.balsa.node.engine.state;
+
+/**
+ * What the nodes of the cluster share beside keys: part of the replicated state of its first group, as it was at the
+ * beginning in the others. FLUSHALL leaves it alone. Immutable.
+ */
+public record ClusterMetadata(SharedUsers users, SharedMap map, RestartLease stopLease, ClusterSpec groups) {
+    public static final ClusterMetadata NONE =
+            new ClusterMetadata(SharedUsers.NONE, SharedMap.NONE, RestartLease.NONE, ClusterSpec.NONE);
+
+    public ClusterMetadata with(SharedUsers changed) {
+        return new ClusterMetadata(changed, map, stopLease, groups);
+    }
+
+    public ClusterMetadata with(SharedMap changed) {
+        return new ClusterMetadata(users, changed, stopLease, groups);
+    }
+
+    public ClusterMetadata with(RestartLease changed) {
+        return new ClusterMetadata(users, map, changed, groups);
+    }
+
+    public ClusterMetadata with(ClusterSpec changed) {
+        return new ClusterMetadata(users, map, stopLease, changed);
+    }
+}

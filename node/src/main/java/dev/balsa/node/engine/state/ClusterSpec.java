@@ -1,0 +1,107 @@
+package dev.balsa.node.engine.state;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How many groups the cluster is to have, and which are being founded: part of the replicated state of its first group.
+ * The map says what there is; a new group stands here until it is founded, and has no slots by then. Immutable.
+ *
+ * @param version counts the changes
+ * @param desired 0: as many as there are
+ * @param next the lowest id that no group ever had: a new group must not be taken for one that has ended
+ * @param bootstrapping the ids of the nodes that found a group, by its id; never changed, for two lists would found it
+ *     twice
+ * @param policy what else is wished. Older versions cannot read a plan with some
+ */
+public record ClusterSpec(long version, int desired, int next, SortedMap<Integer, List<String>> bootstrapping,
+        PlacementPolicy policy) {
+    /** The number of groups was never changed. */
+    public static final ClusterSpec NONE = new ClusterSpec(0, 0, 0, new TreeMap<>(), PlacementPolicy.NONE);
+
+    public ClusterSpec {
+        if (desired < 0 || next < 0 || !bootstrapping.isEmpty() && bootstrapping.firstKey() < 0) {
+            throw new IllegalArgumentException("no plan of groups");
+        }
+        bootstrapping = Collections.unmodifiableSortedMap(new TreeMap<>(bootstrapping));
+    }
+
+    /** Whether nothing is left to be done. */
+    public boolean isDone() {
+        return desired == 0 && bootstrapping.isEmpty();
+    }
+
+    /** The one that follows, with another number. */
+    public ClusterSpec withGroupCount(int count, Collection<Integer> ids) {
+        return new ClusterSpec(version + 1, count, above(ids), bootstrapping, policy);
+    }
+
+    /** The one that follows, where one more is founded by each of these lists of nodes. */
+    public ClusterSpec found(Collection<Integer> ids, List<List<String>> initialMembers) {
+        TreeMap<Integer, List<String>> more = new TreeMap<>(bootstrapping);
+        int id = above(ids);
+        for (List<String> nodes : initialMembers) {
+            more.put(id++, List.copyOf(nodes));
+        }
+        return new ClusterSpec(version + 1, desired, id, more, policy);
+    }
+
+    /** The one that follows, where no group is being founded. */
+    public ClusterSpec bootstrapped() {
+        return new ClusterSpec(version + 1, desired, next, new TreeMap<>(), policy);
+    }
+
+    /** The one that follows, where everything stays as it is. */
+    public ClusterSpec givenUp() {
+        return new ClusterSpec(version + 1, 0, next, new TreeMap<>(), policy);
+    }
+
+    /** The one that follows, where something else is wished. */
+    public ClusterSpec with(PlacementPolicy others) {
+        return new ClusterSpec(version + 1, desired, next, bootstrapping, others);
+    }
+
+    private int above(Collection<Integer> ids) {
+        int above = next;
+        for (int id : ids) {
+            above = Math.max(above, id + 1);
+        }
+        return above;
+    }
+
+    /** For {@link #of}. */
+    public byte[] toBytes() {
+        List<String> words = new ArrayList<>(List.of(Long.toString(version), Integer.toString(desired),
+                Integer.toString(next)));
+        bootstrapping.forEach((id, nodes) -> words.add(id + "=" + String.join(",", nodes)));
+        words.addAll(policy.words());
+        return String.join(" ", words).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** @throws IllegalArgumentException if {@link #toBytes} has not made it */
+    public static ClusterSpec of(byte[] bytes) {
+        String[] words = new String(bytes, StandardCharsets.US_ASCII).split(" ", -1);
+        try {
+            TreeMap<Integer, List<String>> founding = new TreeMap<>();
+            PlacementPolicy policy = PlacementPolicy.NONE;
+            for (int i = 3; i < words.length; i++) {
+                PlacementPolicy more = policy.with(words[i]);
+                if (more != null) {
+                    policy = more;
+                    continue;
+                }
+                String[] group = words[i].split("=", -1);
+                founding.put(Integer.parseInt(group[0]), List.of(group[1].split(",", -1)));
+            }
+            return new ClusterSpec(Long.parseLong(words[0]), Integer.parseInt(words[1]), Integer.parseInt(words[2]),
+                    founding, policy);
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+            throw new IllegalArgumentException("no plan of groups", e);
+        }
+    }
+}

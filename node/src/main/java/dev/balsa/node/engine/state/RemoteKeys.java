@@ -1,0 +1,93 @@
+package dev.balsa.node.engine.state;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keys of other groups that are here while one command runs, and which keys that command has changed, its own and
+ * those. Owned by the engine thread.
+ */
+public final class RemoteKeys {
+    private final Map<ByteBuffer, Integer> participants = new LinkedHashMap<>();
+    private final Set<Place> changed = new LinkedHashSet<>();
+    private boolean noting;
+    private long freeBytes;
+
+    /** A key in one of the databases; equal by content. */
+    public record Place(int database, ByteBuffer name) {
+        /** The key's name. */
+        public byte[] key() {
+            byte[] bytes = new byte[name.remaining()];
+            name.duplicate().get(bytes);
+            return bytes;
+        }
+    }
+
+    /** Whether changes are noted. */
+    public boolean areHere() {
+        return noting;
+    }
+
+    /** From now on changes are noted. */
+    public void begin() {
+        changed.clear();
+        noting = true;
+    }
+
+    /** So many bytes of the group's own values may come under lent keys. */
+    public void limit(long bytes) {
+        freeBytes = bytes;
+    }
+
+    public long freeBytes() {
+        return freeBytes;
+    }
+
+    /** A key is lent by another group. */
+    public void add(byte[] key, int participant) {
+        participants.put(ByteBuffer.wrap(key), participant);
+    }
+
+    /** Who has lent the key; null: it is this group's own. */
+    public @Nullable Integer participant(ByteBuffer key) {
+        return participants.get(key);
+    }
+
+    /** Whether a key is lent by another group. */
+    public boolean isOne(byte[] key, int offset, int length) {
+        return noting && participants.containsKey(ByteBuffer.wrap(key, offset, length));
+    }
+
+    /** A key is about to change, or has. */
+    public void changed(int database, byte[] key, int offset, int length) {
+        if (noting) {
+            changed.add(new Place(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length))));
+        }
+    }
+
+    /** All keys of a database go, or become others. */
+    public void changed(int database) {
+        if (noting) {
+            List.copyOf(changed).forEach(place -> changed.add(new Place(database, place.name)));
+            participants.keySet().forEach(name -> changed.add(new Place(database, name)));
+        }
+    }
+
+    /** The keys that were changed since {@link #begin}, in their order; after {@link #end} the group's own. */
+    public Set<Place> changed() {
+        return changed;
+    }
+
+    /** The command has run, and its guests are gone. */
+    public void end() {
+        noting = false;
+        changed.removeIf(place -> participants.containsKey(place.name));
+        participants.clear();
+    }
+}

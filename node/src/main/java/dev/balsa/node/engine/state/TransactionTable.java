@@ -1,0 +1,363 @@
+package dev.balsa.node.engine.state;
+
+import dev.balsa.proto.slot.Slots;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * Two-phase commit (Gray 1978) with slot locks, and with the decision stored in a replicated log. A command whose keys
+ * belong to several groups runs in one of them, the coordinator, on copies of the participants' keys. The coordinator's
+ * log alone decides the outcome. The diagram uses the names on the wire:
+ *
+ *     participant   free ─ LEND ─ prepared ──────────────── RETURN ─ free     with the new values, or unchanged
+ *     coordinator                      SETTLE ─ committed ───────── forgotten
+ *                                      (or CANCEL ─ aborted: a later SETTLE has no effect)
+ *
+ * A prepare locks whole slots, and commands on their keys wait. Participants are prepared in the order of their ids,
+ * and the coordinator has the highest id. A waiting transaction therefore holds locks only in earlier groups, which
+ * prevents deadlock.
+ *
+ * If the frontend fails, a participant asks the coordinator, which returns the commit record or logs an abort (CANCEL).
+ * The abort record is needed while a commit may be in flight. Each commit carries the coordinator's log time from
+ * before the first prepare; an old commit is refused, and abort records outlive that limit.
+ *
+ * A frontend that was only partitioned asks after the groups have recovered. If it were told that a committed
+ * transaction had aborted, it would run the command again. The reply is therefore kept until the frontend acknowledges
+ * it. If such replies were dropped, the coordinator reports the outcome as unknown.
+ */
+
+/**
+ * The prepared transactions of a group, and the outcomes of those that it coordinated. Replicated state, owned by the
+ * engine thread.
+ */
+public final class TransactionTable {
+    /** A SETTLE that began so long ago, by the log's time, does nothing. */
+    private static final long COMMIT_MAX_MILLIS = 1_800_000;
+    private static final long ABORT_RETENTION_MILLIS = 2 * COMMIT_MAX_MILLIS;
+    /** Longer replies are not kept for a front that has not heard them. */
+    public static final int REPLY_MAX_BYTES = 64 << 10;
+
+    /** Stands for all slots, those that are yet to come too: lent when the group is lent as a whole. */
+    public static final int WHOLE = Slots.COUNT;
+    /** In the place of a {@link Change}'s deadline: it is a command for whole databases, and the value is its RESP. */
+    public static final long COMMAND = -1;
+    private static final int UNHEARD_MAX = 1024;
+
+    private final LinkedHashMap<Long, Prepared> lent = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Outcome> committed = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Long> voids = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Unacknowledged> unheard = new LinkedHashMap<>();
+    private final BitSet slots = new BitSet();
+    private final RemoteKeys remoteKeys = new RemoteKeys();
+    private boolean seen;
+    private boolean passedOver;
+    private long changes;
+
+    /** Of commands that began up to this time, nothing may be left although they have run. */
+    private long forgottenMillis = -1;
+
+    private record Prepared(Terms terms, BitSet slots) {}
+
+    private record Unacknowledged(long sinceMillis, Outcome outcome) {}
+
+    /**
+     * To whom something is lent.
+     *
+     * @param timeoutMillis after which the lender takes the front for dead
+     */
+    public record Terms(int coordinatorGroup, int timeoutMillis) {}
+
+    /**
+     * A key of another group that the command has changed.
+     *
+     * @param value as DUMP has it; empty: the key is gone
+     */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    public record Change(int participant, int database, byte[] key, long deadlineMillis, byte[] value) {}
+
+    /**
+     * What became of a command.
+     *
+     * @param participants the groups whose slots are lent to it
+     * @param reply of the command, as RESP; null: it was too long
+     */
+    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    public record Outcome(List<Integer> participants, List<Change> changes, byte @Nullable [] reply) {}
+
+    /** Whether there ever was any: then every member can read such entries. */
+    public boolean seen() {
+        return seen;
+    }
+
+    /** Every member has said that it can read such entries. */
+    public void see() {
+        seen = true;
+    }
+
+    /** Counts what changes in what is lent; for who waits for it, no part of the state. */
+    public long changes() {
+        return changes;
+    }
+
+    // -- the lender -----------------------------------------------------------------------------------------------
+
+    /** Whether nothing is lent. */
+    public boolean isEmpty() {
+        return lent.isEmpty();
+    }
+
+    /** Whether a slot is lent: no command may touch its keys. */
+    public boolean isLocked(int slot) {
+        return slots.get(slot);
+    }
+
+    /** Whether any of these slots is. */
+    public boolean isAnyLocked(BitSet of) {
+        return slots.intersects(of);
+    }
+
+    /** One of the slots that are lent; -1: there is none. */
+    public int anyLockedSlot() {
+        return slots.nextSetBit(0);
+    }
+
+    /** Lends slots, none of which is lent, to a command that runs in another group; false if it has some already. */
+    public boolean prepare(long id, Terms terms, BitSet wanted) {
+        seen = true;
+        if (lent.containsKey(id) || isAnyLocked(wanted)) {
+            return false;
+        }
+        lent.put(id, new Prepared(terms, (BitSet) wanted.clone()));
+        slots.or(wanted);
+        changes++;
+        return true;
+    }
+
+    /** Ends a loan; false if there is none. */
+    public boolean giveBack(long id) {
+        Prepared loan = lent.remove(id);
+        if (loan == null) {
+            return false;
+        }
+        slots.andNot(loan.slots);
+        changes++;
+        return true;
+    }
+
+    /** The commands that have borrowed here. */
+    public SortedMap<Long, Terms> borrowers() {
+        TreeMap<Long, Terms> borrowers = new TreeMap<>();
+        lent.forEach((id, loan) -> borrowers.put(id, loan.terms));
+        return borrowers;
+    }
+
+    /**
+     * Somebody who waits could not be served, because it needs a slot that is lent.
+     *
+     * @param everywhere whether it waits on every replica
+     */
+    public void passOver(boolean everywhere) {
+        passedOver |= everywhere;
+    }
+
+    /** Whether there was such a one since this was asked last. */
+    public boolean takePassedOver() {
+        boolean was = passedOver;
+        passedOver = false;
+        return was;
+    }
+
+    /** Keys of other groups that are here while a command runs; no part of the state. */
+    public RemoteKeys remoteKeys() {
+        return remoteKeys;
+    }
+
+    // -- the home -------------------------------------------------------------------------------------------------
+
+    /**
+     * Whether a command may run that has borrowed keys.
+     *
+     * @param beganMillis log time of this group before it borrowed the first
+     */
+    public boolean mayCommit(long id, long beganMillis, long nowMillis) {
+        seen = true;
+        return !committed.containsKey(id) && !unheard.containsKey(id) && !voids.containsKey(id)
+                && nowMillis - beganMillis < COMMIT_MAX_MILLIS;
+    }
+
+    /** The command has run. */
+    public void commit(long id, Outcome outcome) {
+        committed.put(id, outcome);
+    }
+
+    /** What became of the command; null: it never runs from now on, and has not unless {@link #mayHaveForgotten}. */
+    public @Nullable Outcome outcome(long id, long nowMillis) {
+        seen = true;
+        Unacknowledged kept = unheard.get(id);
+        Outcome outcome = kept == null ? committed.get(id) : kept.outcome;
+        if (outcome == null) {
+            voids.values().removeIf(since -> nowMillis - since > ABORT_RETENTION_MILLIS);
+            voids.putIfAbsent(id, nowMillis);
+        }
+        return outcome;
+    }
+
+    /** Whether a command that began then may have run, although there is no outcome. */
+    public boolean mayHaveForgotten(long beganMillis) {
+        return beganMillis <= forgottenMillis;
+    }
+
+    /** Every lender has its keys back, and the front has the reply. */
+    public void forget(long id) {
+        committed.remove(id);
+        unheard.remove(id);
+    }
+
+    /** Every lender has its keys back, but the front may still ask. */
+    public void keepReply(long id, long nowMillis) {
+        Outcome outcome = committed.remove(id);
+        if (outcome == null) {
+            return;
+        }
+        unheard.put(id, new Unacknowledged(nowMillis, new Outcome(List.of(), List.of(), outcome.reply)));
+        while (unheard.size() > UNHEARD_MAX
+                || nowMillis - unheard.firstEntry().getValue().sinceMillis > ABORT_RETENTION_MILLIS) {
+            forgottenMillis = unheard.pollFirstEntry().getValue().sinceMillis;
+        }
+    }
+
+    /** Commands whose lenders may not have their keys back yet; not to be changed. */
+    public Map<Long, Outcome> committed() {
+        return committed;
+    }
+
+    // -- in a snapshot --------------------------------------------------------------------------------------------
+
+    /** Everything for {@link #restore}; empty if there was never anything. */
+    public byte[] toBytes() {
+        if (!seen) {
+            return new byte[0];
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeBoolean(passedOver);
+            out.writeInt(lent.size());
+            for (Map.Entry<Long, Prepared> one : lent.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeInt(one.getValue().terms.coordinatorGroup);
+                out.writeInt(one.getValue().terms.timeoutMillis);
+                write(one.getValue().slots.toByteArray(), out);
+            }
+            out.writeInt(voids.size());
+            for (Map.Entry<Long, Long> one : voids.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeLong(one.getValue());
+            }
+            out.writeInt(committed.size());
+            for (Map.Entry<Long, Outcome> one : committed.entrySet()) {
+                out.writeLong(one.getKey());
+                write(one.getValue(), out);
+            }
+            out.writeLong(forgottenMillis);
+            out.writeInt(unheard.size());
+            for (Map.Entry<Long, Unacknowledged> one : unheard.entrySet()) {
+                out.writeLong(one.getKey());
+                out.writeLong(one.getValue().sinceMillis);
+                write(one.getValue().outcome, out);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot fail", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Of {@link #toBytes}, what is the same on all replicas: a reply such as that of OBJECT IDLETIME need not be. */
+    public static byte[] withoutReplies(byte[] saved) {
+        TransactionTable transactions = new TransactionTable();
+        transactions.restore(saved);
+        Outcome none = new Outcome(List.of(), List.of(), null);
+        transactions.committed.replaceAll((_, _) -> none);
+        transactions.unheard.replaceAll((_, one) -> new Unacknowledged(one.sinceMillis, none));
+        return transactions.toBytes();
+    }
+
+    private static void write(Outcome outcome, DataOutputStream out) throws IOException {
+        out.writeInt(outcome.participants.size());
+        for (int participant : outcome.participants) {
+            out.writeInt(participant);
+        }
+        out.writeInt(outcome.changes.size());
+        for (Change change : outcome.changes) {
+            out.writeInt(change.participant);
+            out.writeInt(change.database);
+            write(change.key, out);
+            out.writeLong(change.deadlineMillis);
+            write(change.value, out);
+        }
+        out.writeBoolean(outcome.reply != null);
+        if (outcome.reply != null) {
+            write(outcome.reply, out);
+        }
+    }
+
+    private static void write(byte[] text, DataOutputStream out) throws IOException {
+        out.writeInt(text.length);
+        out.write(text);
+    }
+
+    /** Takes over what {@link #toBytes} gave. */
+    public void restore(byte[] from) {
+        seen = true;
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(from))) {
+            passedOver = in.readBoolean();
+            for (int i = in.readInt(); i > 0; i--) {
+                long id = in.readLong();
+                Prepared loan = new Prepared(new Terms(in.readInt(), in.readInt()), BitSet.valueOf(read(in)));
+                lent.put(id, loan);
+                slots.or(loan.slots);
+            }
+            for (int i = in.readInt(); i > 0; i--) {
+                voids.put(in.readLong(), in.readLong());
+            }
+            for (int i = in.readInt(); i > 0; i--) {
+                committed.put(in.readLong(), readOutcome(in));
+            }
+            forgottenMillis = in.readLong();
+            for (int i = in.readInt(); i > 0; i--) {
+                unheard.put(in.readLong(), new Unacknowledged(in.readLong(), readOutcome(in)));
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("no loans", e);
+        }
+    }
+
+    private static Outcome readOutcome(DataInputStream in) throws IOException {
+        List<Integer> participants = new ArrayList<>();
+        for (int i = in.readInt(); i > 0; i--) {
+            participants.add(in.readInt());
+        }
+        List<Change> changed = new ArrayList<>();
+        for (int i = in.readInt(); i > 0; i--) {
+            changed.add(new Change(in.readInt(), in.readInt(), read(in), in.readLong(), read(in)));
+        }
+        return new Outcome(participants, changed, in.readBoolean() ? read(in) : null);
+    }
+
+    private static byte[] read(DataInputStream in) throws IOException {
+        byte[] text = new byte[in.readInt()];
+        in.readFully(text);
+        return text;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.balsa.node.psync;
+
+import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.Args;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/*
+ * One group was at every moment what its log says. With several, all leaders are asked twice for their newest index:
+ *
+ *     group 0   ... 17 |            | 17
+ *     group 1   ... 52 |   moment   | 52
+ *
+ * If no answer differs, every write that somebody was told of by the moment is before these indexes, and nothing that
+ * came later is. Under load that needs writes to be held from the first question to the second.
+ *
+ * A command with keys of several groups may have run at its home while a lender still has the old values. Then writes
+ * go on for an instant, all but further such commands, and the leaders are asked anew.
+ */
+
+/** Has the stream say where it is the state of all groups at one moment. Thread-safe by its lock. */
+public final class ConsistentCuts {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsistentCuts.class);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final int RETURN_ROUNDS_MAX = 10;
+    private static final long HOLD_MILLIS = 200;
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    /**
+     * The other nodes.
+     *
+     * @param ask sends a command to a cluster address
+     */
+    public record Others(String self, LeaderTable leaders, BiFunction<String, Args, CompletableFuture<byte[]>> ask) {}
+
+    private final ReplicationBacklog stream;
+    private final List<GroupEffects> effects;
+    private final WriteHold hold;
+    private final Others others;
+    private final AtomicBoolean looking = new AtomicBoolean();
+
+    /** @param effects of all groups; not changed while this is asked */
+    ConsistentCuts(ReplicationBacklog stream, List<GroupEffects> effects, WriteHold hold, Others others) {
+        this.stream = stream;
+        this.effects = effects;
+        this.hold = hold;
+        this.others = others;
+    }
+
+    /** Called each second while somebody keeps what the stream says: marks a moment if there is anything new. */
+    void tick() {
+        if (stream.isUnmarked() && looking.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("moment").start(() -> {
+                try {
+                    var _ = find();
+                } finally {
+                    looking.set(false);
+                }
+            });
+        }
+    }
+
+    /** Returns the place in the stream that is the state of a moment from now; -1: none was found. Blocks. */
+    long find() {
+        long since = System.nanoTime();
+        String why = "their leaders changed, or others write";
+        while (System.nanoTime() - since < TIMEOUT_NANOS) {
+            // The lock is released between attempts, because an attempt may need a group that is being added.
+            synchronized (this) {
+                try {
+                    long place = effects.size() == 1 ? ofOne() : ofAll();
+                    if (place >= 0) {
+                        return place;
+                    }
+                } catch (CompletionException e) {
+                    why = String.valueOf(e.getCause());
+                } finally {
+                    stream.release();
+                }
+            }
+            LockSupport.parkNanos(AGAIN_NANOS);
+        }
+        LOG.warn("no moment that all groups have in common was found: {}", why);
+        return -1;
+    }
+
+    private long ofOne() {
+        GroupEffects group = effects.getFirst();
+        stream.hold(group);
+        long millis = System.currentTimeMillis();
+        long last = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        return hasAllGroups() ? stream.mark(Map.of(group, last), what(millis, Map.of(group.id(), last))) : -1;
+    }
+
+    /** A group that this node has not opened yet may serve writes already. */
+    private boolean hasAllGroups() {
+        Set<Integer> here = effects.stream().map(GroupEffects::id).collect(Collectors.toSet());
+        return effects.stream().flatMap(GroupEffects::knownGroups).allMatch(here::contains);
+    }
+
+    private static String what(long millis, Map<Integer, Long> last) {
+        return millis + last.entrySet().stream().map(group -> group.getKey() + "=" + group.getValue())
+                .collect(Collectors.joining(",", ":", ""));
+    }
+
+    private long ofAll() {
+        effects.forEach(stream::hold);
+        List<WriteHold.Position> stands = positions(HOLD_MILLIS, false);
+        for (int round = 0; round < RETURN_ROUNDS_MAX && isTorn(stands); round++) {
+            var _ = positions(HOLD_MILLIS, true);
+            stands = positions(HOLD_MILLIS, false);
+        }
+        Map<Integer, Long> before = indexes(stands);
+        long millis = System.currentTimeMillis();
+        Map<Integer, Long> after = indexes(positions(0, false));
+        if (before.size() < effects.size() || !before.equals(after) || isTorn(stands)) {
+            return -1;
+        }
+        for (GroupEffects group : effects) {
+            var _ = group.catchUp().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        }
+        Map<Object, Long> last = new HashMap<>();
+        TreeMap<Integer, Long> told = new TreeMap<>();
+        for (GroupEffects group : effects) {
+            long index = before.getOrDefault(group.id(), 0L);
+            last.put(group, index);
+            told.put(group.id(), index);
+        }
+        return hasAllGroups() ? stream.mark(last, what(millis, told)) : -1;
+    }
+
+    private static boolean isTorn(List<WriteHold.Position> stands) {
+        Set<Long> lent = stands.stream().flatMap(stand -> stand.prepared().stream()).collect(Collectors.toSet());
+        return stands.stream().anyMatch(stand -> !Collections.disjoint(lent, stand.committed()));
+    }
+
+    /** Where each group stands, by its leader. */
+    private List<WriteHold.Position> positions(long holdMillis, boolean settlementsOnly) {
+        Args question = settlementsOnly ? Args.of("BALSA", "HOLD", "" + holdMillis, "SETTLEMENTS")
+                : Args.of("BALSA", "HOLD", "" + holdMillis);
+        List<CompletableFuture<List<WriteHold.Position>>> answers = new ArrayList<>();
+        Set<String> asked = new LinkedHashSet<>();
+        for (GroupEffects group : effects) {
+            ClusterMap.Node leader = others.leaders().leader(group.id());
+            if (leader != null && asked.add(leader.id())) {
+                answers.add(leader.id().equals(others.self()) ? hold.hold(holdMillis, settlementsOnly)
+                        : others.ask().apply(leader.clusterAddress(), question).thenApply(WriteHold::read));
+            }
+        }
+        return answers.stream()
+                .flatMap(answer -> answer.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join().stream()).toList();
+    }
+
+    private static Map<Integer, Long> indexes(List<WriteHold.Position> stands) {
+        return stands.stream()
+                .collect(Collectors.toMap(WriteHold.Position::group, WriteHold.Position::index, Math::max));
+    }
+}

@@ -1,0 +1,146 @@
+package dev.balsa.node.psync;
+
+import dev.balsa.node.engine.rdb.RdbMerge;
+import dev.balsa.node.engine.rdb.RdbSaveOptions;
+import dev.balsa.node.engine.rdb.RdbWriter;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Pace;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Everything at one moment as an RDB file that has no name: it is gone with the last who reads it, however that ends.
+ * Thread-safe.
+ */
+final class FullCopy {
+    private final FileChannel file;
+    private final long length;
+    private final byte[] changes;
+    private final AtomicInteger readers;
+
+    private FullCopy(FileChannel file, byte[] changes, int readers) throws IOException {
+        this.file = file;
+        this.length = file.size();
+        this.changes = changes;
+        this.readers = new AtomicInteger(readers);
+    }
+
+    /**
+     * Where and how gently copies are written.
+     *
+     * @param reserveBytes of the disk that must stay free
+     */
+    record Place(Path directory, long bytesPerSecondMax, long reserveBytes) {}
+
+    /**
+     * Writes the views, which are closed, each as soon as it was read.
+     *
+     * @param changes what the stream has up to the next moment
+     */
+    static FullCopy write(List<HostedGroup.View> views, byte[] changes, Place place, List<StreamReader> readers)
+            throws IOException {
+        long bytes = views.stream().mapToLong(HostedGroup.View::usedBytes).sum() * (views.size() > 1 ? 2 : 1);
+        ArrayDeque<HostedGroup.View> left = new ArrayDeque<>(views);
+        SequencedMap<String, byte[]> sources = sources(views);
+        List<FileChannel> files = new ArrayList<>();
+        try {
+            if (Files.getFileStore(place.directory()).getUsableSpace() - bytes < place.reserveBytes()) {
+                throw new IOException("there is no room for a copy beside disk-reserve-bytes");
+            }
+            while (!left.isEmpty()) {
+                try (HostedGroup.View view = left.remove()) {
+                    FileChannel file = open(place);
+                    files.add(file);
+                    RdbWriter.write(view.data(), file, RdbSaveOptions
+                            .plain(System.currentTimeMillis() / 1000, view.usedBytes()).withFields(sources)
+                            .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
+                            .withProgress(new Pace(file, place.bytesPerSecondMax())));
+                    file.position(0);
+                }
+            }
+            if (files.size() > 1) {
+                FileChannel whole = open(place);
+                TreeMap<Integer, FileChannel> parts = new TreeMap<>();
+                files.forEach(file -> parts.put(parts.size(), file));
+                RdbMerge.write(parts, sources, whole, new Pace(whole, place.bytesPerSecondMax()));
+                files.add(whole);
+            }
+            return new FullCopy(files.removeLast(), changes, readers.size());
+        } finally {
+            for (FileChannel file : files) {
+                file.close();
+            }
+            left.forEach(HostedGroup.View::close);
+        }
+    }
+
+    /** Where the groups stand in what they follow, if they do: whoever has a copy of the source, too, can compare. */
+    private static SequencedMap<String, byte[]> sources(List<HostedGroup.View> views) {
+        String all = views.stream().filter(view -> view.data().source().length > 0)
+                .map(view -> view.group() + " " + new String(view.data().source(), StandardCharsets.US_ASCII))
+                .collect(Collectors.joining(","));
+        LinkedHashMap<String, byte[]> fields = new LinkedHashMap<>();
+        if (!all.isEmpty()) {
+            fields.put("balsa-sources", all.getBytes(StandardCharsets.US_ASCII));
+        }
+        return fields;
+    }
+
+    private static FileChannel open(Place place) throws IOException {
+        Path path = Files.createTempFile(place.directory(), "copy-", ".rdb");
+        try {
+            return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        } finally {
+            Files.delete(path);
+        }
+    }
+
+    long length() {
+        return length;
+    }
+
+    /** What the stream has from its place up to the next moment. */
+    byte[] changes() {
+        return changes.clone();
+    }
+
+    /**
+     * Copies what is there from {@code from} on, at most {@code most} bytes; returns how many, 0 at the end.
+     *
+     * @param changed whether the changes up to the next moment belong to it
+     */
+    int read(long from, ByteBuf into, int most, boolean changed) throws IOException {
+        if (from < length) {
+            return Math.max(0, into.writeBytes(file, from, (int) Math.min(most, length - from)));
+        }
+        int at = (int) (from - length);
+        int count = changed ? Math.min(most, changes.length - at) : 0;
+        into.writeBytes(changes, at, count);
+        return count;
+    }
+
+    /** One of its readers needs it no more. */
+    void release() {
+        if (readers.decrementAndGet() == 0) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package dev.balsa.node.psync;
+
+import dev.balsa.node.aof.SlotsArrived;
+import dev.balsa.node.aof.SlotsEmptied;
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.state.SharedMap;
+import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.export.EffectOutput;
+import dev.balsa.node.export.Effects;
+import dev.balsa.node.replica.ApplyListener;
+import dev.balsa.node.replica.ApplyListeners;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings what a group's entries do into the stream. Owned by the group's loop. */
+final class GroupEffects extends EffectOutput implements ApplyListener {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupEffects.class);
+
+    private static final long PAYLOAD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    private final HostedGroup group;
+    private final ApplyListeners applyListeners;
+    private final ReplicationBacklog stream;
+    private final BooleanSupplier onlyGroup;
+    private final boolean first;
+    private final RespWriter text = new RespWriter(16 << 10);
+    private final Effects effects = new Effects(this);
+    private boolean untold;
+    /** Why the current entry ends the replication to Redis servers; null if it does not. */
+    private @Nullable String redisCut;
+    private @Nullable OwnershipTransfer ownershipTransfer;
+    private int slotsVersion;
+    /** The slots that the group served, and the attempts that it had completed, at {@link #slotsVersion}. */
+    private BitSet served = new BitSet();
+    private Map<Integer, Long> owned = Map.of();
+    private volatile boolean hasSlots;
+    private volatile SharedMap newestMap = SharedMap.NONE;
+
+    /**
+     * @param onlyGroup whether there is no other group on this node
+     * @param first whether this one tells of what all groups have, functions
+     */
+    GroupEffects(HostedGroup group, ReplicationBacklog stream, BooleanSupplier onlyGroup, boolean first) {
+        this.group = group;
+        this.applyListeners = group.slots().applyListeners();
+        this.stream = stream;
+        this.onlyGroup = onlyGroup;
+        this.first = first;
+    }
+
+    /** A view of the group; what it writes from there on is held. Fails if it cannot be now. Any thread. */
+    CompletableFuture<HostedGroup.View> view() {
+        return group.view(() -> {
+            attach();
+            stream.hold(this);
+        });
+    }
+
+    /** Follows a group that was added. It needs no copy if it has never had slots. Any thread. */
+    void joinStream() {
+        group.slots().loop().execute(() -> {
+            attach();
+            SlotStates states = group.slots().keyspace().slots();
+            if (hasSlots || states.lastFenced() > 0) {
+                stream.restart("a group with data was added to this node");
+            }
+        });
+    }
+
+    private void attach() {
+        noteFence();
+        stream.begin(this, group.slots().runner().appliedIndex());
+        applyListeners.add(this);
+    }
+
+    /** Starts from the group's current state, whose migrations are over as far as the stream is concerned. */
+    private void noteFence() {
+        SlotStates states = group.slots().keyspace().slots();
+        noteSlots(states);
+        send(new OwnershipTransfer(id(), states.lastFenced(), Map.of()));
+        forgetDatabase();
+    }
+
+    private void noteSlots(SlotStates states) {
+        slotsVersion = states.version();
+        served = new BitSet();
+        slots().forEach(range -> served.set(range.first(), range.last() + 1));
+        owned = states.owned();
+        hasSlots = !served.isEmpty();
+    }
+
+    /** Whether the group has given all its slots away, and the stream has all its effects. Any thread. */
+    boolean isFinished() {
+        return !hasSlots && !stream.holdsEffectsOf(this);
+    }
+
+    /** Whether a command without keys affects the whole data set. */
+    private boolean isAlone() {
+        return onlyGroup.getAsBoolean() && group.slots().keyspace().slots().holdsAll();
+    }
+
+    /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
+    CompletableFuture<Long> catchUp() {
+        return group.newestMap().thenApplyAsync(map -> {
+            newestMap = map;
+            long last = group.slots().runner().appliedIndex();
+            stream.assignIndex(this, last);
+            return last;
+        }, group.slots().loop());
+    }
+
+    /** Returns the groups in this group's copy of the cluster map at the last {@link #catchUp}. */
+    Stream<Integer> knownGroups() {
+        byte[] map = newestMap.bytes();
+        return map.length == 0 ? Stream.empty()
+                : ClusterMapCodec.decode(map).groups().stream().map(ClusterMap.Group::id);
+    }
+
+    int id() {
+        return group.spec().id();
+    }
+
+    /** Nobody needs it any more. Any thread. */
+    void end() {
+        group.slots().loop().execute(() -> applyListeners.remove(this));
+    }
+
+    @Override
+    protected RespWriter next() {
+        return text;
+    }
+
+    /** With several groups a follower would lose the keys of the others with a FLUSHALL of one. */
+    @Override
+    protected boolean accepts(Command command) {
+        String name = command.spec().name();
+        if (isAlone()) {
+            return true;
+        }
+        if (name.equals("swapdb")) {
+            untold = true;
+            return false;
+        }
+        return first || !name.startsWith("function|") && !name.startsWith("script|");
+    }
+
+    /** No follower is worth the heap that this node needs: they get a new copy, which goes by a file. */
+    @Override
+    protected void payload(long bytes) {
+        if (bytes > PAYLOAD_BYTES_MAX) {
+            throw new IllegalStateException("a value of " + bytes + " bytes would have to be sent as a whole");
+        }
+    }
+
+    @Override
+    protected void failed(RuntimeException bug) {
+        LOG.error("what a command did cannot be told to those who follow", bug);
+        untold = true;
+    }
+
+    @Override
+    public void run(Command command, Call call) {
+        noteOwnershipTransfer(call.keyspace());
+        String name = command.spec().name();
+        if (!name.equals("flushall") && !name.equals("flushdb") || isAlone()) {
+            effects.run(command, call);
+            return;
+        }
+        int from = call.reply().length();
+        command.body().run(call);
+        if (call.reply().isLost() || call.reply().array()[from] != '-') {
+            redisCut = "one group of several was emptied";
+            marker(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(), slots()));
+        }
+    }
+
+    private void marker(String argument) {
+        text.array(2);
+        text.bulk("PING");
+        text.bulk(argument);
+    }
+
+    private List<SlotRange> slots() {
+        SlotStates now = group.slots().keyspace().slots();
+        return now.version() == 0 ? group.spec().slots() : ClusterMap.ranges(now.held());
+    }
+
+    @Override
+    public void removed(int database, byte[] key) {
+        if (!isLeaving(key)) {
+            effects.removed(database, key);
+        }
+    }
+
+    @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        if (!isLeaving(key)) {
+            effects.fieldsExpired(database, key, fields);
+        }
+    }
+
+    /** The target may serve such a key already, and may have extended its TTL: see {@link SlotsArrived}. */
+    private boolean isLeaving(byte[] key) {
+        return group.slots().keyspace().slots().isLeaving(Slots.slot(key, 0, key.length));
+    }
+
+    @Override
+    public void entryEnds(Keyspace keyspace) {
+        noteOwnershipTransfer(keyspace);
+        effects.deaths(keyspace);
+        send(ownershipTransfer);
+    }
+
+    /** Comes before the next effect, so that no write to a slot precedes the marker of its arrival. */
+    private void noteOwnershipTransfer(Keyspace keyspace) {
+        SlotStates states = keyspace.slots();
+        if (states.version() == slotsVersion) {
+            return;
+        }
+        Map<Integer, Long> awaited = states.owned();
+        awaited.entrySet().removeAll(owned.entrySet());
+        if (ownershipTransfer != null) {
+            ownershipTransfer.awaited().forEach(awaited::putIfAbsent);
+        }
+        ownershipTransfer = new OwnershipTransfer(id(), states.lastFenced(), awaited);
+        BitSet arrived = states.held();
+        arrived.andNot(served);
+        noteSlots(states);
+        if (!arrived.isEmpty()) {
+            marker(new SlotsArrived(keyspace.logMillis(), ClusterMap.ranges(arrived)).text());
+            redisCut = "slots have moved to another group";
+        }
+    }
+
+    @Override
+    public void replaced() {
+        text.reset();
+        stream.restart("this node has loaded a snapshot");
+        noteFence();
+    }
+
+    private void send(@Nullable OwnershipTransfer part) {
+        if (effects.takeTorn() || untold) {
+            untold = false;
+            text.reset();
+            stream.restart("a command was run of which it cannot be told");
+        }
+        // Its own index is known when the next one ends.
+        stream.append(this, text, group.slots().runner().appliedIndex(), part);
+        // A reader that starts behind an entry must know the database.
+        if (text.length() > 0 && (!isAlone() || stream.isStoodBy())) {
+            forgetDatabase();
+        }
+        text.reset();
+        ownershipTransfer = null;
+        if (redisCut != null) {
+            stream.cutRedisFollowers(redisCut);
+            redisCut = null;
+        }
+    }
+}

@@ -1,0 +1,504 @@
+package dev.balsa.node.psync;
+
+import dev.balsa.node.backup.Origin;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.observe.AdminCall;
+import dev.balsa.node.observe.AdminRow;
+import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.UserFile;
+import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves PSYNC, so that a stock redis-server follows this node, and tools can take a copy. Costs nothing while nobody
+ * does. Thread-safe by its lock.
+ */
+public final class PsyncServer {
+    private static final Logger LOG = LoggerFactory.getLogger(PsyncServer.class);
+    private static final AttributeKey<RedisReplicaLink.Greeting> GREETING = AttributeKey.valueOf("balsa-greeting");
+    private static final String BY_PROXY = "ERR PSYNC is served by nodes, not by a proxy. Follow one of the nodes.";
+    private static final long TIMEOUT_SECONDS = 5;
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final List<HostedGroup> groups;
+    private final Supplier<Frontend> frontend;
+    private final WriteHold hold;
+    private final ConsistentCuts cuts;
+    private final ConsistentCuts.Others others;
+    private final FullCopy.Place place;
+    private final ReplicationBacklog stream = new ReplicationBacklog();
+    private final List<GroupEffects> effects = new ArrayList<>();
+    private final List<StreamReader> waiting = new ArrayList<>();
+    private @Nullable StandBy standBy;
+    private boolean copying;
+    private boolean writes;
+    private long leftAt = -1;
+    private long leftNanos;
+    private long ticks;
+    private volatile OutputLimit limit = new OutputLimit(0, 0, 0);
+    private volatile long timeoutNanos;
+    private volatile long pingSeconds;
+    private volatile long keptNanos;
+    private volatile String dialect = "auto";
+
+    /**
+     * @param groups of this node; may still grow until the first connection comes
+     * @param others who leads the groups, and how they are asked
+     */
+    public PsyncServer(List<HostedGroup> groups, NodeConfig config, Settings settings, Supplier<Frontend> frontend,
+            ConsistentCuts.Others others) {
+        this.groups = groups;
+        this.frontend = frontend;
+        this.others = others;
+        hold = new WriteHold(groups);
+        cuts = new ConsistentCuts(stream, effects, hold, others);
+        place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
+        settings.onChange("repl-backlog-size", value -> {
+            stream.keep(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("repl-backlog-ttl", value -> {
+            keptNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("repl-dialect", value -> {
+            dialect = value;
+            return null;
+        });
+        settings.onChange("repl-timeout", value -> {
+            timeoutNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("repl-ping-replica-period", value -> {
+            pingSeconds = Long.parseLong(value);
+            return null;
+        });
+        settings.onChange("client-output-buffer-limit", value -> {
+            limit = replicaLimit(value);
+            stream.followers().forEach(follower -> follower.limit(limit));
+            return null;
+        });
+    }
+
+    private static OutputLimit replicaLimit(String classes) {
+        String[] words = classes.split(" ", -1);
+        for (int i = 0; i + 3 < words.length; i += 4) {
+            if (words[i].equals("slave")) {
+                return new OutputLimit(
+                        Long.parseLong(words[i + 1]), Long.parseLong(words[i + 2]), Integer.parseInt(words[i + 3]));
+            }
+        }
+        return new OutputLimit(0, 0, 0);
+    }
+
+    /** Who follows, as INFO shows it. */
+    public List<String> followers() {
+        List<StreamReader> all = new ArrayList<>(stream.followers());
+        synchronized (this) {
+            waiting.stream().filter(follower -> !all.contains(follower)).forEach(all::add);
+        }
+        return all.stream().map(StreamReader::state).filter(state -> !state.isEmpty()).toList();
+    }
+
+    /** Adds a new group to the stream. */
+    public void groupAdded(HostedGroup group) {
+        synchronized (cuts) {
+            synchronized (this) {
+                if (!effects.isEmpty() && effects.stream().noneMatch(known -> known.id() == group.spec().id())) {
+                    GroupEffects added = effectsOf(group);
+                    effects.add(added);
+                    if (writes) {
+                        added.joinStream();
+                    }
+                }
+            }
+        }
+    }
+
+    /** Removes a group. The stream continues if the group had given away all its slots. */
+    public void groupRemoved(HostedGroup group) {
+        synchronized (cuts) {
+            synchronized (this) {
+                for (GroupEffects gone : effects.stream().filter(one -> one.id() == group.spec().id()).toList()) {
+                    effects.remove(gone);
+                    gone.end();
+                    if (!gone.isFinished()) {
+                        stream.restart("a group with data has left this node");
+                    }
+                }
+            }
+        }
+    }
+
+    private GroupEffects effectsOf(HostedGroup group) {
+        return new GroupEffects(group, stream, () -> groups.size() == 1, effects.isEmpty());
+    }
+
+    /** This node, for backups that it keeps itself. */
+    public Origin origin() {
+        return new Origin() {
+            @Override
+            public Origin.Copy copy() throws IOException {
+                requireAll();
+                LocalReader reader = new LocalReader(stream, true, PsyncServer.this::left);
+                take(reader, "", -1);
+                return reader.await();
+            }
+
+            @Override
+            public Origin.Changes changes(String of, long from) throws IOException {
+                requireAll();
+                LocalReader reader = new LocalReader(stream, false, PsyncServer.this::left);
+                take(reader, of, from + 1);
+                return reader.await();
+            }
+
+            @Override
+            public List<String> users() {
+                return UserFile.lines(frontend.get().users().definition());
+            }
+
+            @Override
+            public void standBy(boolean wanted) {
+                PsyncServer.this.standBy(wanted);
+            }
+
+            @Override
+            public Origin.@Nullable Changes after(Map<Integer, Long> last) throws IOException {
+                return goOn(last);
+            }
+        };
+    }
+
+    private void requireAll() throws IOException {
+        String missing = Placement.missing(others.leaders().map(), others.self());
+        if (!missing.isEmpty()) {
+            throw new IOException(missing);
+        }
+    }
+
+    private synchronized void standBy(boolean keeps) {
+        // Without all groups it cannot go on with what another one has kept.
+        boolean wanted = keeps && Placement.missing(others.leaders().map(), others.self()).isEmpty();
+        stream.standBy(wanted);
+        StandBy now = standBy;
+        if (wanted && (now == null || !now.isOpen())) {
+            standBy = new StandBy(stream);
+            take(standBy, "", -1);
+        } else if (!wanted && now != null) {
+            now.cut("nobody needs it");
+            left(now);
+            standBy = null;
+        }
+    }
+
+    /** All changes behind these entries of the groups; null: some are not here any more. */
+    private Origin.@Nullable Changes goOn(Map<Integer, Long> last) throws IOException {
+        synchronized (cuts) {
+            Map<Object, Long> behind = new HashMap<>();
+            for (GroupEffects group : effects) {
+                Long index = last.get(group.id());
+                if (index == null) {
+                    return null;
+                }
+                try {
+                    // Else it could bring what is before these entries later.
+                    var _ = group.catchUp().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+                } catch (CompletionException e) {
+                    throw new IOException("group " + group.id() + " has no leader", e);
+                }
+                behind.put(group, index);
+            }
+            LocalReader reader = new LocalReader(stream, false, this::left);
+            String id = stream.id();
+            byte[] changes = behind.size() == last.size() ? stream.after(behind, reader) : null;
+            return changes == null ? null : reader.begin(id, changes);
+        }
+    }
+
+    // -- commands -------------------------------------------------------------------------------------------------
+
+    public List<AdminRow> table() {
+        return List.of(
+                new AdminRow("psync", call -> follow(call, true)),
+                new AdminRow("sync", call -> follow(call, false)),
+                new AdminRow("replconf", this::greet),
+                new AdminRow("balsa|hold", hold::hold));
+    }
+
+    // REPLCONF option value [option value ...]
+    private void greet(AdminCall call) {
+        Client client = frontend.get().clients().find(call.request().clientId());
+        if (client != null && client.session().isFrontend()) {
+            call.reply().error(BY_PROXY);
+            return;
+        }
+        if (client == null || call.args().count() % 2 == 0) {
+            call.syntaxError();
+            return;
+        }
+        RedisReplicaLink.Greeting greeting = greeting(client.peer().channel());
+        for (int i = 1; i < call.args().count(); i += 2) {
+            String value = call.args().text(i + 1);
+            switch (call.word(i)) {
+                case "listening-port" -> {
+                    Long port = call.number(i + 1, "value is not an integer or out of range");
+                    if (port == null) {
+                        return;
+                    }
+                    greeting.port = port.intValue();
+                }
+                // INFO shows it, where a line break or a comma would start another field.
+                case "ip-address" -> greeting.host = value.replaceAll("[^\\w.:%\\[\\]-]", "?");
+                case "rdb-only" -> greeting.copyOnly = !value.equals("0");
+                case "balsa-keeps" -> greeting.keeps = !value.equals("0");
+                case "capa" -> greeting.redis8 |= value.equalsIgnoreCase("rdb-channel-repl");
+                case "version" -> greeting.version = value;
+                case "ack", "getack" -> {
+                    // They mean nothing before PSYNC.
+                }
+                case "rdb-filter-only" -> {
+                    if (!value.isEmpty()) {
+                        call.reply().error("ERR a copy has everything in it: rdb-filter-only takes no names");
+                        return;
+                    }
+                }
+                default -> {
+                    call.reply().error("ERR Unrecognized REPLCONF option: " + call.args().text(i));
+                    return;
+                }
+            }
+        }
+        call.reply().ok();
+    }
+
+    private static RedisReplicaLink.Greeting greeting(Channel channel) {
+        RedisReplicaLink.Greeting known = channel.attr(GREETING).get();
+        if (known == null) {
+            known = new RedisReplicaLink.Greeting();
+            channel.attr(GREETING).set(known);
+        }
+        return known;
+    }
+
+    // PSYNC replicationid offset, SYNC
+    private void follow(AdminCall call, boolean answers) {
+        Client client = frontend.get().clients().find(call.request().clientId());
+        String refusal = client == null ? "ERR the connection is gone" : refusal(client, call);
+        Long offset = answers && refusal == null ? call.number(2, "value is not an integer or out of range") : null;
+        if (client == null || refusal != null || answers && offset == null) {
+            if (refusal != null) {
+                call.reply().error(refusal);
+            }
+            return;
+        }
+        String id = answers ? call.args().text(1) : "";
+        // Never answered: the command takes as long as the connection.
+        call.later();
+        client.outbox().flush();
+        Channel channel = client.peer().channel();
+        RedisReplicaLink.Greeting greeting = greeting(channel);
+        greeting.answers = answers;
+        RedisReplicaLink follower =
+                new RedisReplicaLink(channel, stream, greeting, greeting.dialect(dialect), this::left);
+        follower.limit(limit);
+        var _ = channel.pipeline().addBefore(channel.pipeline().lastContext().name(), "follower", follower);
+        take(follower, id, offset == null ? -1 : offset);
+    }
+
+    private @Nullable String refusal(Client client, AdminCall call) {
+        if (client.session().isFrontend()) {
+            return BY_PROXY;
+        }
+        String missing = Placement.missing(others.leaders().map(), others.self());
+        if (!missing.isEmpty()) {
+            return "ERR " + missing;
+        }
+        CommandEntry entry = client.frontend().commands().find(call.args());
+        boolean all = client.session().account().user().unrestricted()
+                || entry != null && client.session().account().user().readsEveryKey(entry, call.args());
+        return all ? null : "NOPERM User " + client.session().account().name()
+                + " may not read every key, and who follows gets all of them. Its rules need %R~*";
+    }
+
+    // -- who follows ----------------------------------------------------------------------------------------------
+
+    private synchronized void take(StreamReader follower, String id, long offset) {
+        if (writes && stream.goesOn(follower, id, offset - 1)) {
+            follower.goOn(id);
+            return;
+        }
+        waiting.add(follower);
+        if (!copying) {
+            copying = true;
+            Thread.ofPlatform().daemon().name("balsa-mirror").start(this::copy);
+        }
+    }
+
+    private synchronized void left(StreamReader follower) {
+        waiting.remove(follower);
+        if (stream.followers().contains(follower)) {
+            stream.remove(follower);
+            if (follower.mayReturn()) {
+                leftAt = Math.max(leftAt, follower.position());
+                leftNanos = System.nanoTime();
+            }
+            LOG.info("{} is gone", follower);
+        }
+    }
+
+    /** Those who wait, or null: nobody does, and the thread that writes copies ends. */
+    private synchronized @Nullable List<StreamReader> next() {
+        waiting.removeIf(follower -> !follower.isOpen());
+        if (waiting.isEmpty()) {
+            copying = false;
+            return null;
+        }
+        if (effects.isEmpty()) {
+            for (HostedGroup group : groups) {
+                effects.add(effectsOf(group));
+            }
+        }
+        writes = true;
+        return waiting.stream().filter(follower -> follower.dialect() == waiting.getFirst().dialect()).toList();
+    }
+
+    private void copy() {
+        for (List<StreamReader> those = next(); those != null; those = next()) {
+            try {
+                if (!serve(those)) {
+                    LockSupport.parkNanos(AGAIN_NANOS);
+                    continue;
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("a copy for those who follow could not be written", e);
+                those.forEach(follower -> follower.putOff(String.valueOf(e.getMessage())));
+            }
+            synchronized (this) {
+                waiting.removeAll(those);
+            }
+        }
+    }
+
+    /** False if it cannot be now. */
+    private boolean serve(List<StreamReader> those) throws IOException {
+        List<HostedGroup.View> views = views(those);
+        if (views == null) {
+            return false;
+        }
+        String id = stream.id();
+        List<StreamReader> copied = new ArrayList<>(those);
+        copied.removeIf(StreamReader::takesChanges);
+        those.stream().filter(StreamReader::takesChanges).forEach(follower -> follower.goOn(id));
+        List<StreamReader> still = copied.stream().filter(StreamReader::needsSnapshotOnly).toList();
+        byte[] changes = {};
+        if (!still.isEmpty()) {
+            long from = still.getFirst().position();
+            long to = cuts.find();
+            still.forEach(stream::remove);
+            if (to >= 0 && id.equals(stream.id())) {
+                changes = stream.copy(from, to);
+            } else {
+                still.forEach(reader -> reader.putOff("the groups have no moment in common now: each needs a leader, "
+                        + "and every node this version"));
+                copied.removeAll(still);
+            }
+        }
+        if (copied.isEmpty()) {
+            views.forEach(HostedGroup.View::close);
+            return true;
+        }
+        FullCopy copy = FullCopy.write(views, changes, place, copied);
+        copied.forEach(follower -> follower.begin(copy, id));
+        return true;
+    }
+
+    /** A view of each group, all at one place of the stream; null: it cannot be now. */
+    private @Nullable List<HostedGroup.View> views(List<StreamReader> those) {
+        synchronized (cuts) {
+            return viewsOf(those);
+        }
+    }
+
+    private @Nullable List<HostedGroup.View> viewsOf(List<StreamReader> those) {
+        int generation = stream.generation();
+        List<HostedGroup.View> views = new ArrayList<>();
+        boolean good = false;
+        try {
+            TreeMap<Integer, byte[]> slots = new TreeMap<>();
+            for (GroupEffects group : effects) {
+                views.add(group.view().join());
+                slots.put(group.id(), views.getLast().data().slots());
+            }
+            // Else a key that moves would be in two of them, or in none.
+            good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;
+        } catch (CompletionException busy) {
+            LOG.debug("no view yet: {}", busy.getMessage());
+        }
+        if (!good) {
+            stream.release();
+            views.forEach(HostedGroup.View::close);
+            return null;
+        }
+        return views;
+    }
+
+    /** Called each second. */
+    public void tick() {
+        if (!isWanted()) {
+            return;
+        }
+        ticks++;
+        if (ticks % pingSeconds == 0 && !stream.followers().isEmpty()) {
+            RespWriter ping = new RespWriter(32);
+            ping.array(1);
+            ping.bulk("PING");
+            stream.append(this, ping, 0);
+        }
+        stream.followers().forEach(follower -> follower.tick(timeoutNanos));
+        if (stream.followers().stream().anyMatch(StreamReader::needsRecoveryPoints)) {
+            cuts.tick();
+        }
+        synchronized (this) {
+            waiting.stream().filter(follower -> !stream.followers().contains(follower))
+                    .forEach(follower -> follower.tick(timeoutNanos));
+        }
+    }
+
+    /** Ends it when nobody follows, and nobody who was there could go on. */
+    private synchronized boolean isWanted() {
+        if (!writes || copying || !stream.followers().isEmpty()) {
+            return writes;
+        }
+        boolean kept = leftAt >= 0 && stream.has(leftAt)
+                && (keptNanos == 0 || System.nanoTime() - leftNanos < keptNanos);
+        if (!kept) {
+            writes = false;
+            leftAt = -1;
+            effects.forEach(GroupEffects::end);
+            stream.restart("nobody is left");
+        }
+        return writes;
+    }
+}

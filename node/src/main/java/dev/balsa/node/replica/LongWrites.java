@@ -1,0 +1,259 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.command.call.CommandParts;
+import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.raft.MemberFormats;
+import dev.balsa.raft.Proposal;
+import dev.balsa.raft.RaftFailure;
+import dev.balsa.raft.RaftGroup;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes that are too long for one entry, on the leader: their bytes go through the log in parts ({@link
+ * LongCommand}), one after the other and one at a time, so that the entries of everybody else pass between them and
+ * neither disks, links nor heartbeats ever wait for something large.
+ *
+ * <p>Members of an older version do not know parts, and stop when they meet one. So all are asked first, and as long
+ * as one cannot read them, or was never heard, a write goes as one entry, up to what a message between nodes may
+ * hold. Owned by the group's loop.
+ */
+final class LongWrites {
+    /** A command beyond this goes in parts. */
+    static final int WHOLE_MAX_BYTES = 1 << 20;
+
+    /** What older members can be sent as one entry. */
+    static final int OLD_MAX_BYTES = 63 << 20;
+
+    private static final int PART_BYTES = 512 << 10;
+
+    /** Those whose clients are gone wait here, too. */
+    private static final long HELD_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The group whose writes these are. */
+    interface Owner {
+        /** The log, while this replica may propose entries; else null. */
+        @Nullable RaftGroup openLog();
+
+        FeatureGate form();
+
+        /** All parts are applied: the word to run them goes the way of every write. {@link #ended} follows. */
+        void run(Write write);
+
+        /** Sends it as one entry after all. */
+        void write(Request request, Args args);
+
+        void refuse(Request request, Args args, RaftFailure why);
+    }
+
+    /** One of them. */
+    static final class Write {
+        final Request request;
+        final Args args;
+        final long id;
+        private int sent;
+        /** Whether a question, a part or the last word is on its way. */
+        private boolean busy;
+        private boolean running;
+
+        private Write(Request request, Args args, long id) {
+            this.request = request;
+            this.args = args;
+            this.id = id;
+        }
+
+        int bytes() {
+            return args.end() - args.start();
+        }
+
+        /** What stands for it in the entry where it runs. */
+        Args lastWord() {
+            return CommandParts.lastWord(id);
+        }
+    }
+
+    /** A part on its way. */
+    final class Part implements Proposal {
+        private final Write write;
+
+        Part(Write write) {
+            this.write = write;
+        }
+
+        @Override
+        public void failed(RaftFailure failure) {
+            executor.execute(() -> {
+                if (write == current) {
+                    // Whatever became of the part, its command does not run.
+                    finished(write);
+                    runner.keyspace().longCommand().share(0, null);
+                    owner.refuse(write.request, write.args, failure);
+                    goOn();
+                }
+            });
+        }
+
+        /** It has been applied here. */
+        void applied() {
+            if (write == current) {
+                write.busy = false;
+                goOn();
+            }
+        }
+    }
+
+    private final Owner owner;
+    private final Executor executor;
+    private final EntryRunner runner;
+    private final LogClock clock;
+    private final SeedSequence seeds;
+    private final EntryWriter entry = new EntryWriter();
+    private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+    private @Nullable Write current;
+    private long heldBytes;
+    private boolean understood;
+    private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
+
+    /** @param executor runs tasks on the group's loop, after what was applied before */
+    LongWrites(Owner owner, Executor executor, EntryRunner runner, LogClock clock, SeedSequence seeds) {
+        this.owner = owner;
+        this.executor = executor;
+        this.runner = runner;
+        this.clock = clock;
+        this.seeds = seeds;
+    }
+
+    void add(Request request, Args args) {
+        int bytes = args.end() - args.start();
+        if (heldBytes > 0 && heldBytes + bytes > HELD_MAX_BYTES) {
+            request.notExecuted(new Request.Refusal.Busy("too many long writes are waiting for the log"), args);
+            return;
+        }
+        heldBytes += bytes;
+        waiting.add(new Write(request, args.keep(), seeds.next() >>> 1 | 1));
+        goOn();
+    }
+
+    /** Whether an entry is on its way that {@link SlotGroup} does not know of. */
+    boolean inFlight() {
+        Write write = current;
+        return write != null && write.busy && !write.running;
+    }
+
+    /** Goes on if that is possible now. */
+    void goOn() {
+        RaftGroup log = owner.openLog();
+        for (Write write = next(); log != null && write != null; write = next()) {
+            write.busy = true;
+            if (write.sent == write.bytes()) {
+                write.running = true;
+                owner.run(write);
+            } else if (write.sent > 0 || owner.form().isSoleMember(log)) {
+                send(write, log);
+            } else if (System.nanoTime() - askedNanos > BELIEVED_NANOS) {
+                ask(write, log);
+            } else {
+                begin(write, log);
+            }
+        }
+    }
+
+    /** The one that is to go on now, if any is. */
+    private @Nullable Write next() {
+        Write write = current;
+        if (write == null) {
+            write = waiting.poll();
+            current = write;
+        }
+        return write == null || write.busy ? null : write;
+    }
+
+    private void ask(Write write, RaftGroup log) {
+        var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
+            understood = failure == null && isUnderstood(formats);
+            askedNanos = System.nanoTime();
+            if (write == current) {
+                write.busy = false;
+                goOn();
+            }
+        }));
+    }
+
+    private boolean isUnderstood(MemberFormats formats) {
+        // Who does not answer has read parts before, if there ever were any.
+        return formats.lowest() >= EntryHeader.READS_PARTS
+                && (formats.complete() || runner.keyspace().longCommand().everUsed());
+    }
+
+    private void begin(Write write, RaftGroup log) {
+        if (understood) {
+            send(write, log);
+            return;
+        }
+        finished(write);
+        if (write.bytes() > OLD_MAX_BYTES) {
+            Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes: while a member of its group runs"
+                    + " an older version of Balsa, is at level 1 (balsa cluster level), or has not been heard since"
+                    + " this node leads, " + OLD_MAX_BYTES + " are possible");
+        } else {
+            owner.write(write.request, write.args);
+        }
+    }
+
+    private void send(Write write, RaftGroup log) {
+        if (write.sent == 0) {
+            var bytes = new LongCommand.Bytes(write.args.array(), write.args.start(), write.bytes());
+            runner.keyspace().longCommand().share(write.id, bytes);
+        }
+        int length = Math.min(PART_BYTES, write.bytes() - write.sent);
+        byte[][] words = {word("BALSA"), word("PART"), word(Long.toString(write.id)),
+            word(Integer.toString(write.bytes())), word(Integer.toString(write.sent))};
+        entry.reset();
+        entry.parts();
+        entry.append(words, write.args.array(), write.args.start() + write.sent, length);
+        write.sent += length;
+        log.propose(entry.finish(clock.nowMillis(), seeds.next()), new Part(write));
+    }
+
+    private static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** It has run, or its last word has failed: its request has been told. */
+    void ended(Write write) {
+        if (write == current) {
+            finished(write);
+            goOn();
+        }
+    }
+
+    /** This replica leads no longer: none of these has run, but for one whose last word is on its way. */
+    void stop(RaftFailure why) {
+        Write write = current;
+        current = null;
+        runner.keyspace().longCommand().share(0, null);
+        if (write != null && !write.running) {
+            owner.refuse(write.request, write.args, why);
+        }
+        while (!waiting.isEmpty()) {
+            Write next = waiting.remove();
+            owner.refuse(next.request, next.args, why);
+        }
+        heldBytes = 0;
+        askedNanos = System.nanoTime() - BELIEVED_NANOS;
+    }
+
+    private void finished(Write write) {
+        current = null;
+        heldBytes -= write.bytes();
+    }
+}

@@ -1,0 +1,123 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.engine.KeyEventSink;
+import dev.balsa.node.engine.KeyspaceListener;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts what no client's command did, and tells of it. Owned by the group's loop. */
+public final class Removals implements KeyspaceListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
+
+    private final Set<String> failed = new HashSet<>();
+    private KeyEventSink events = KeyEventSink.NONE;
+    private boolean answers;
+    private @Nullable ApplyListener applyListener;
+    private long expiredKeys;
+    private long evictedKeys;
+    private long freedLater;
+    private long failures;
+
+    void events(KeyEventSink sink) {
+        events = sink;
+    }
+
+    /** Whether this replica tells the events. */
+    void answers(boolean value) {
+        answers = value;
+    }
+
+    void applyListener(@Nullable ApplyListener by) {
+        applyListener = by;
+    }
+
+    @Override
+    public void expired(int database, byte[] key) {
+        expiredKeys++;
+        announce('x', "expired", database, key);
+        invalidate(key);
+        notifyListeners(database, key);
+    }
+
+    @Override
+    public void lastFieldsExpired(int database, byte[] key) {
+        announce('h', "hexpired", database, key);
+        announce('g', "del", database, key);
+        invalidate(key);
+        notifyListeners(database, key);
+    }
+
+    @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        announce('h', "hexpired", database, key);
+        invalidate(key);
+        if (applyListener != null) {
+            applyListener.fieldsExpired(database, key, fields);
+        }
+    }
+
+    @Override
+    public void evicted(int database, byte[] key) {
+        evictedKeys++;
+        announce('e', "evicted", database, key);
+        notifyListeners(database, key);
+    }
+
+    private void announce(char type, String event, int database, byte[] key) {
+        if (answers && events.wanted()) {
+            events.event(type, event, database, key);
+        }
+    }
+
+    private void invalidate(byte[] key) {
+        if (answers && events.changesWanted()) {
+            events.changed(List.of(key), 0);
+        }
+    }
+
+    private void notifyListeners(int database, byte[] key) {
+        if (applyListener != null) {
+            applyListener.removed(database, key);
+        }
+    }
+
+    @Override
+    public void freedLater(long objects) {
+        freedLater += objects;
+    }
+
+    @Override
+    public void failed(String command, RuntimeException why) {
+        failures++;
+        if (failed.add(command)) {
+            LOG.error("command {} failed; what else it fails for is only counted", command, why);
+        }
+    }
+
+    public long expiredKeys() {
+        return expiredKeys;
+    }
+
+    public long evictedKeys() {
+        return evictedKeys;
+    }
+
+    public long freedLater() {
+        return freedLater;
+    }
+
+    /** Commands that failed for a fault in their code. */
+    public long failures() {
+        return failures;
+    }
+
+    void resetCounts() {
+        expiredKeys = 0;
+        evictedKeys = 0;
+        freedLater = 0;
+    }
+}

@@ -1,0 +1,211 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.script.RunningScript;
+import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.proto.acl.Denial;
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What scripts of one replica reach beside the keyspace. Owned by the group's loop. */
+final class ScriptReach implements Scripting.Surroundings {
+    private static final Logger LOG = LoggerFactory.getLogger("scripts");
+
+    private final BitSet slots = new BitSet(Slots.COUNT);
+    private final boolean all;
+    private final UserRights users = new UserRights(this::denied);
+    private final MessageSink messages;
+    private @Nullable Request answered;
+    private @Nullable ScriptWatch watch;
+    private boolean fromLog;
+    private SlotStates states = new SlotStates();
+
+    /** For a group whose scripts' messages nobody hears. */
+    ScriptReach(List<SlotRange> owned) {
+        this(owned, MessageSink.NONE);
+    }
+
+    /** @param owned slots of the group */
+    ScriptReach(List<SlotRange> owned, MessageSink messages) {
+        this.messages = messages;
+        owned.forEach(range -> slots.set(range.first(), range.last() + 1));
+        all = slots.cardinality() == Slots.COUNT;
+    }
+
+    /** Whether a command that writes runs a script. */
+    static boolean runs(CommandSpec spec) {
+        return spec.has(CommandFlag.MAY_REPLICATE) && spec.has(CommandFlag.MOVABLEKEYS);
+    }
+
+    /** Whether a command may run a script or a function, reading ones and those of a transaction, too. */
+    static boolean mayTakeLong(CommandSpec spec) {
+        return spec.has(CommandFlag.NOSCRIPT)
+                && (spec.has(CommandFlag.MOVABLEKEYS) || spec.name().equals("balsa|execread"));
+    }
+
+    /**
+     * The command of a script as it goes into the log when there is no memory left: what it may write depends on it.
+     */
+    static Args withoutMemory(Args args) {
+        byte[][] words = new byte[args.count() + 2][];
+        words[0] = "BALSA".getBytes(StandardCharsets.US_ASCII);
+        words[1] = "FULL".getBytes(StandardCharsets.US_ASCII);
+        for (int i = 0; i < args.count(); i++) {
+            words[i + 2] = args.copy(i);
+        }
+        return Args.of(words);
+    }
+
+    /** Who looks after scripts that run for long. */
+    void watch(ScriptWatch by) {
+        watch = by;
+    }
+
+    /**
+     * Whose command runs; null if nobody gets its reply: of all replicas, the one that answers publishes.
+     *
+     * @param logged whether all replicas run it
+     */
+    void answers(@Nullable Request request, boolean logged) {
+        answered = request;
+        fromLog = logged;
+    }
+
+    @Override
+    public void begins(RunningScript script) {
+        if (watch != null) {
+            watch.begins(script, fromLog);
+        }
+    }
+
+    @Override
+    public void goesOn(RunningScript script) {
+        if (watch != null) {
+            watch.goesOn(script);
+        }
+    }
+
+    @Override
+    public void willWrite(RunningScript script) {
+        if (watch != null) {
+            watch.willWrite(script);
+        }
+    }
+
+    @Override
+    public boolean mayGrow(RunningScript script, long times, long bytes) {
+        return watch != null && watch.mayGrow(script, times, bytes);
+    }
+
+    @Override
+    public void ask(RunningScript script, long call, Args args, RespWriter reply) {
+        Supplier<byte[]> own = () -> {
+            RespWriter answer = new RespWriter(1024).protocol(reply.protocol());
+            messages.answer(args, answer);
+            return answer.copy();
+        };
+        byte[] answer = watch == null ? own.get() : watch.answer(script, call, own);
+        reply.raw(answer, 0, answer.length);
+    }
+
+    @Override
+    public void ended() {
+        if (watch != null) {
+            watch.ended();
+        }
+    }
+
+    private void denied(Denial.Reason reason, String object, String user) {
+        Request request = answered;
+        if (request == null) {
+            return;
+        }
+        try {
+            messages.denied(reason, object, user, request.clientId());
+        } catch (RuntimeException bug) {
+            LOG.error("a denial could not be noted", bug);
+        }
+    }
+
+    /** Which slots the group has, once some have moved. */
+    void slots(SlotStates now) {
+        states = now;
+    }
+
+    @Override
+    public boolean owns(int slot) {
+        return states.version() == 0 ? slots.get(slot) : states.holds(slot);
+    }
+
+    @Override
+    public boolean ownsAll() {
+        return states.version() == 0 ? all : states.holdsAll();
+    }
+
+    @Override
+    public void called(Command command, int database, Args args, RespWriter reply) {
+        if (answered != null) {
+            boolean failed = reply.length() > 0 && reply.array()[0] == '-';
+            messages.called(answered.clientId(), database, args, failed);
+            if (failed) {
+                messages.erred(reply.array(), 0, reply.length(), 1);
+            }
+        }
+    }
+
+    @Override
+    public void refused(Args args, String line) {
+        if (answered != null) {
+            byte[] reply = line.getBytes(StandardCharsets.ISO_8859_1);
+            messages.refused(args);
+            messages.erred(reply, 0, reply.length, 1);
+        }
+    }
+
+    @Override
+    public void repliesKnownError(RespWriter reply, int from) {
+        if (answered != null) {
+            messages.erred(reply.array(), from, reply.length() - from, -1);
+        }
+    }
+
+    @Override
+    public void publish(boolean shard, byte[] channel, byte[] message) {
+        if (answered == null) {
+            return;
+        }
+        try {
+            messages.publish(shard, channel, message);
+        } catch (RuntimeException bug) {
+            // Only this replica publishes: the script must not hear of it.
+            LOG.error("PUBLISH of a script failed", bug);
+        }
+    }
+
+    @Override
+    public Scripting.Rights rights(String user, String rights) {
+        return users.of(user, rights);
+    }
+
+    @Override
+    public void log(int level, String line) {
+        switch (level) {
+            case 0 -> LOG.debug("{}", line);
+            case 1, 2 -> LOG.info("{}", line);
+            default -> LOG.warn("{}", line);
+        }
+    }
+}

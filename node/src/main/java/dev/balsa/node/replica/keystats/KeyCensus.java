@@ -1,0 +1,202 @@
+package dev.balsa.node.replica.keystats;
+
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import io.netty.channel.EventLoop;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Goes over the keys of a group that is led here, a few at a time between the turns of the loop, and begins again when
+ * they have changed. That takes one part in a hundred of the loop's time at most, much less while clients are at work,
+ * and nothing where nothing changes. Nobody who asks causes a walk. Keys lie in the order of their hashes, so those
+ * that were met stand for all. Owned by the group's loop.
+ */
+public final class KeyCensus {
+    private static final long SLICE_NANOS = 100_000;
+    private static final int KEYS_AT_ONCE = 32;
+    private static final long BUSY_MILLIS = 50;
+    private static final long IDLE_MILLIS = 2;
+    /** Between two walks at least, and so many times what the last one has cost. */
+    private static final long REST_NANOS = 5_000_000_000L;
+    private static final long REST_FACTOR = 100;
+    private static final int LARGEST_MAX = 20;
+    private static final int LARGE_NAME_MAX_BYTES = 4_096;
+
+    private final EventLoop loop;
+    private final Supplier<Keyspace> keyspace;
+    private final BooleanSupplier leads;
+    private final BooleanSupplier mayLook;
+    private @Nullable Walk walk;
+    private @Nullable Walk last;
+    private long restUntilNanos;
+    private long lookedAtChange = -1;
+    private boolean scheduled;
+    private boolean closed;
+    /** For other threads. */
+    private volatile @Nullable KeyCounts lastCounts;
+
+    /**
+     * @param leads whether the group is led here: one member counts for all
+     * @param mayLook whether no command is half done
+     */
+    public KeyCensus(EventLoop loop, Supplier<Keyspace> keyspace, BooleanSupplier leads, BooleanSupplier mayLook) {
+        this.loop = loop;
+        this.keyspace = keyspace;
+        this.leads = leads;
+        this.mayLook = mayLook;
+        this.restUntilNanos = System.nanoTime();
+    }
+
+    /** Keys may have changed, or who leads. Cheap. */
+    public void changed() {
+        if (!leads.getAsBoolean()) {
+            walk = null;
+            last = null;
+            lastCounts = null;
+        } else if (walk == null && !isCurrent()) {
+            schedule(TimeUnit.NANOSECONDS.toMillis(Math.max(0, restUntilNanos - System.nanoTime())));
+        }
+    }
+
+    /** What is known now; nothing where the group is not led. */
+    public @Nullable KeyCounts counts() {
+        if (!leads.getAsBoolean()) {
+            return null;
+        }
+        Walk now = walk;
+        Walk before = last;
+        Walk better = now != null && (before == null || now.tree.keys() > before.tree.keys()) ? now : before;
+        return better == null ? new Walk(keyspace.get()).counts() : better.counts();
+    }
+
+    /** What the last whole walk gave; null before its end. Any thread. */
+    public @Nullable KeyCounts lastCounts() {
+        return lastCounts;
+    }
+
+    /** The keyspace is about to go. */
+    public void close() {
+        closed = true;
+        walk = null;
+    }
+
+    private boolean isCurrent() {
+        return last != null && last.keyspace == keyspace.get() && lookedAtChange == mark();
+    }
+
+    /** Another number when keys have changed; some go by themselves. */
+    private long mark() {
+        return keyspace.get().changeCount() * 31 + keyspace.get().usedBytes();
+    }
+
+    private void schedule(long millis) {
+        if (!scheduled && !closed) {
+            scheduled = true;
+            var _ = loop.schedule(this::work, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void work() {
+        scheduled = false;
+        if (closed || !leads.getAsBoolean()) {
+            walk = null;
+            return;
+        }
+        if (!mayLook.getAsBoolean()) {
+            schedule(BUSY_MILLIS);
+            return;
+        }
+        Walk now = walk;
+        if (now == null || now.keyspace != keyspace.get()) {
+            now = new Walk(keyspace.get());
+            walk = now;
+            lookedAtChange = mark();
+        }
+        long before = keyspace.get().changeCount();
+        boolean idle = before == now.changes;
+        now.changes = before;
+        now.slices++;
+        if (now.goOn(System.nanoTime() + SLICE_NANOS)) {
+            schedule(idle ? IDLE_MILLIS : BUSY_MILLIS);
+            return;
+        }
+        last = now;
+        lastCounts = now.counts();
+        walk = null;
+        restUntilNanos = System.nanoTime() + Math.max(REST_NANOS, REST_FACTOR * now.slices * SLICE_NANOS);
+        changed();
+    }
+
+    /** One way through all keys. */
+    private static final class Walk {
+        private final Keyspace keyspace;
+        private final PrefixTree tree = new PrefixTree();
+        private final PriorityQueue<KeyCounts.Large> largest =
+                new PriorityQueue<>(LARGEST_MAX, Comparator.comparingLong(KeyCounts.Large::bytes));
+        private final byte[] name = new byte[PrefixTree.NAME_MAX_BYTES];
+        private final long millis = System.currentTimeMillis();
+        private int database;
+        private long cursor;
+        private long changes = -1;
+        private long slices;
+
+        Walk(Keyspace keyspace) {
+            this.keyspace = keyspace;
+        }
+
+        /** Looks at more keys; false when there are none left. */
+        boolean goOn(long untilNanos) {
+            while (database < keyspace.databases()) {
+                Database keys = keyspace.database(database);
+                cursor = keys.size() == 0 ? 0 : keys.scan(cursor, KEYS_AT_ONCE, ref -> countKey(keys, ref));
+                database += cursor == 0 ? 1 : 0;
+                if (System.nanoTime() - untilNanos > 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private void countKey(Database keys, int ref) {
+            int length = Math.min(name.length, keys.keyLength(ref));
+            MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), name, 0, length);
+            long bytes = keys.memoryBytes(ref);
+            tree.add(name, length, bytes, keys.expireAtMillis(ref) == 0);
+            KeyCounts.Large least = largest.peek();
+            if (largest.size() < LARGEST_MAX || least != null && bytes > least.bytes()) {
+                byte[] whole = new byte[Math.min(LARGE_NAME_MAX_BYTES, keys.keyLength(ref))];
+                MemorySegment.copy(keys.segment(), ValueLayout.JAVA_BYTE, keys.keyOffset(ref), whole, 0, whole.length);
+                if (largest.size() == LARGEST_MAX) {
+                    largest.remove();
+                }
+                largest.add(new KeyCounts.Large(new String(whole, StandardCharsets.ISO_8859_1), database,
+                        keys.type(ref).name().toLowerCase(Locale.ROOT), bytes));
+            }
+        }
+
+        KeyCounts counts() {
+            long keys = 0;
+            for (int i = 0; i < keyspace.databases(); i++) {
+                keys += keyspace.database(i).size();
+            }
+            // What came behind the walk was not met; what went was.
+            double factor = tree.keys() == 0 ? 1 : (double) keys / tree.keys();
+            List<KeyCounts.Prefix> prefixes = tree.prefixes();
+            prefixes.replaceAll(prefix -> prefix.scaled(factor));
+            return new KeyCounts(keys, Math.min(keys, tree.keys()), millis,
+                    Math.round(tree.bytes() * factor), Math.round(tree.lasting() * factor),
+                    Math.round(tree.missingBytes() * factor), prefixes, new ArrayList<>(largest));
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package dev.balsa.node.reshard;
+
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.state.SlotStates.Outcome;
+import dev.balsa.node.engine.state.SlotStates.Outgoing;
+import dev.balsa.node.reshard.SlotMigration.Next;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/*
+ *     TAKE   PUT PUT ... PUT    PUT ... PUT             FENCE   OWN
+ *            all keys           those that have         the rest
+ *                               changed meanwhile
+ *            ──────── clients are served ──────────────┤ wait  ├─ by the target
+ */
+
+/** One attempt to bring some slots to another group. Used by one thread, once. */
+final class MigrationAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationAttempt.class);
+    /** Clients wait: who has not answered by then is asked whether it ever will. */
+    private static final int OWN_MILLIS = 1_000;
+    /** So much may be left to be sent while clients wait. */
+    private static final long LAST_BYTES = 256 << 10;
+    /** After so many rounds in which it has not become less, more may be left, for else it would never end. */
+    private static final int ROUNDS_IN_VAIN = 32;
+    private static final long LAST_BYTES_IN_VAIN = 2 << 20;
+    private static final long LAST_BYTES_OF_ONE_SLOT = 64L << 20;
+    private static final long VIEW_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final SlotSource source;
+    private final Next next;
+    private final long attempt;
+    private final int id;
+    private final SlotCopy copy;
+    private final PieceQueue pieces;
+    private long fencedNanos;
+    private Outcome outcome = Outcome.OPEN;
+
+    MigrationAttempt(SlotSource source, Next next, long attempt) {
+        this.source = source;
+        this.next = next;
+        this.attempt = attempt;
+        this.id = source.id();
+        this.copy = new SlotCopy(source.replica(), next.slots(), source.limits());
+        this.pieces = new PieceQueue(source, next.target(), attempt);
+    }
+
+    /** What the target gets while clients wait. */
+    private record Last(long marks, long millis, List<byte[]> commands, List<byte[]> keys) {}
+
+    /**
+     * Copies the slots, and has their clients wait.
+     *
+     * @return null: they change faster than they can be sent, and fewer of them would do better
+     * @throws IOException if it ended before. Then, and with null, nothing has happened to them
+     */
+    @Nullable Outgoing take() throws IOException, InterruptedException {
+        Outgoing fenced = null;
+        try {
+            begin();
+            copy();
+            fenced = catchUp() ? fence() : null;
+            return fenced;
+        } finally {
+            if (fenced == null) {
+                forget();
+                var _ = source.ask(next.target(), words("BALSA", "SLOTS", "REFUSE", id, attempt));
+            }
+        }
+    }
+
+    private <T> T between(Function<Keyspace, T> look) throws IOException, InterruptedException {
+        return source.await(source.between(look));
+    }
+
+    private RespReply ask(int group, List<byte[]> words) throws IOException, InterruptedException {
+        return source.await(source.ask(group, words));
+    }
+
+    private void begin() throws IOException, InterruptedException {
+        ClusterMap.Group row = source.map().group(next.target());
+        if (row == null || next.target() == id) {
+            throw new IOException("there is no other group " + next.target());
+        }
+        int turn = between(now -> now.slots().nextTurn(next.slots()));
+        long held = Groups.number(ask(next.target(), words("BALSA", "SLOTIN", "TAKE", Slots.text(row.slotSet()),
+                id, attempt, turn, Slots.text(next.slots()))));
+        if (held < 0) {
+            throw new IOException("group " + next.target() + " does not take slots now");
+        }
+        boolean _ = between(_ -> copy.follow(true));
+        shareScripts(held == 0);
+    }
+
+    /** A group without slots has missed which functions there are. Of scripts any may be lacking. */
+    private void shareScripts(boolean functions) throws IOException, InterruptedException {
+        if (functions && ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)) {
+            ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
+        }
+        for (byte[] text : between(now -> now.scripts().texts())) {
+            ask(next.target(), words("BALSA", "KEEP", text));
+        }
+    }
+
+    private void copy() throws IOException, InterruptedException {
+        while (!read(SlotCopy::hasReadAll)) {
+            pieces.keys(read(SlotCopy::next));
+        }
+    }
+
+    /** Whether so little is left that clients can wait for it. */
+    private boolean catchUp() throws IOException, InterruptedException {
+        long least = Long.MAX_VALUE;
+        for (int inVain = 0; inVain < ROUNDS_IN_VAIN; inVain++) {
+            copyLarge();
+            pieces.commands(read(slots -> slots.large().behind()));
+            pieces.keys(read(SlotCopy::changes));
+            if (isLeft(LAST_BYTES)) {
+                return true;
+            }
+            long left = read(SlotCopy::changedBytes);
+            inVain = left < least ? 0 : inVain;
+            least = Math.min(least, left);
+        }
+        boolean one = next.slots().cardinality() == 1;
+        if (isLeft(one ? LAST_BYTES_OF_ONE_SLOT : LAST_BYTES_IN_VAIN)) {
+            return true;
+        }
+        if (one) {
+            throw new IOException("slot " + Slots.text(next.slots()) + " changes faster than it can be sent: a higher"
+                    + " move-bytes-per-second-max may help");
+        }
+        return false;
+    }
+
+    /** Whether no more than that is left when the target has what was sent. */
+    private boolean isLeft(long bytes) throws IOException, InterruptedException {
+        if (read(SlotCopy::changedBytes) > bytes) {
+            return false;
+        }
+        pieces.drain();
+        return read(SlotCopy::changedBytes) <= bytes;
+    }
+
+    /** Reads on the group's loop, unless the attempt is of no use any more. */
+    private <T> T read(Function<SlotCopy, T> what) throws IOException, InterruptedException {
+        if (!source.leadership().isLeader()) {
+            throw new IOException("another node leads");
+        }
+        return between(now -> {
+            BitSet order = now.slots().orders().get(next.target());
+            if (copy.isLost() || order == null || !order.intersects(next.slots())) {
+                throw new IllegalStateException(copy.isLost() ? "too much has changed meanwhile" : "it was cancelled");
+            }
+            return what.apply(copy);
+        });
+    }
+
+    /** Values that are too large for a piece go as they are at one moment; what changes them follows. */
+    private void copyLarge() throws IOException, InterruptedException {
+        while (read(slots -> slots.large().areWaiting())) {
+            // A target that cannot take them says so before they are read.
+            pieces.probe();
+            List<FrozenValue> values = new ArrayList<>();
+            CompletableFuture<Runnable> view = source.freeze(now -> values.addAll(copy.large().freeze(now)));
+            try {
+                if (source.await(view.handle((_, failure) -> failure == null))) {
+                    for (FrozenValue value : values) {
+                        value.send(source.limits().pieceBytes(), commands -> {
+                            boolean _ = read(_ -> true);
+                            pieces.commands(commands);
+                        });
+                    }
+                } else {
+                    source.rest(VIEW_AGAIN_NANOS);
+                }
+            } finally {
+                var _ = view.thenAccept(Runnable::run);
+            }
+        }
+    }
+
+    private Outgoing fence() throws IOException, InterruptedException {
+        fencedNanos = source.nanos();
+        long done = Groups.number(
+                ask(id, words("BALSA", "SLOTS", "FENCE", attempt, next.target(), Slots.text(next.slots()))));
+        Optional<Outgoing> departure = between(now -> Optional.ofNullable(now.slots().outgoing()));
+        if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {
+            throw new IOException("the group does not hold these slots any more");
+        }
+        return departure.get();
+    }
+
+    /** Sends the last changes: the target has the slots, or (null) nobody knows. */
+    @Nullable Outcome transferOwnership() throws InterruptedException {
+        try {
+            // This replica has applied the fence, and every change before it.
+            Last last = between(now -> copy.isLost() ? Optional.<Last>empty() : Optional.of(
+                    new Last(now.marks().nextId(), now.logMillis(), copy.large().last(now), copy.last()))).orElse(null);
+            if (last == null) {
+                return null;
+            }
+            List<byte[]> own = words("BALSA", "SLOTS", "OWN", id, attempt, pieces.last(last.commands), last.marks,
+                    last.millis);
+            own.addAll(last.keys);
+            outcome = Groups.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
+            return outcome;
+        } catch (IOException e) {
+            LOG.warn("group {}: group {} does not say whether it has slots {} now, and is asked again: {}", id,
+                    next.target(), Slots.text(next.slots()), e.getMessage());
+            return null;
+        } finally {
+            forget();
+        }
+    }
+
+    private void forget() {
+        var _ = source.between(_ -> copy.follow(false));
+    }
+
+    /** Says in the log how it went; returns for how many milliseconds clients have waited. */
+    long report() {
+        long millis = Math.ceilDiv(source.nanos() - fencedNanos, 1_000_000);
+        LOG.info("group {}: slots {} {} group {}: {} keys, {} bytes; their clients waited for {} ms", id,
+                Slots.text(next.slots()), outcome == Outcome.OWNED ? "are in" : "were sent to", next.target(),
+                copy.sentKeys(), pieces.sentBytes(), millis);
+        return millis;
+    }
+}

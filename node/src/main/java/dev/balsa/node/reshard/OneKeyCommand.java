@@ -1,0 +1,154 @@
+package dev.balsa.node.reshard;
+
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.Export;
+import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.RequestBytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * The target has the same value and runs with the source's time, so most commands go as they came. But it has none of
+ * the other keys, and it keeps the value in other nodes and another order:
+ *
+ *     LMOVE a key LEFT RIGHT          RPUSH key <what it replied>
+ *     BLPOP a key 0                   LPOP key 1
+ *     SPOP key 2                      SREM key <what it replied>
+ *     XADD key MAXLEN ~ 1000 * f v    XADD key MAXLEN <what is left> * f v
+ */
+
+/** What a command that has just run did to one value, as a command on that alone. Used at once, on the group's loop. */
+final class OneKeyCommand {
+    private static final List<byte[]> NOTHING = List.of();
+
+    private final Command command;
+    private final Args args;
+    private final RespWriter reply;
+    private final int replyFrom;
+    private final byte[] key;
+
+    /** @param replyFrom where its reply begins */
+    OneKeyCommand(Command command, Call call, int replyFrom, byte[] key) {
+        this.command = command;
+        this.args = call.args();
+        this.reply = call.reply();
+        this.replyFrom = replyFrom;
+        this.key = key;
+    }
+
+    /**
+     * The words; none if only its deadline has changed, or nothing; null if there is no such command.
+     *
+     * @param before the value's size, as is {@code after}
+     */
+    @Nullable List<byte[]> words(long before, long after) {
+        long taken = before - after;
+        String word = command.word();
+        return switch (word) {
+            case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "PERSIST", "GETEX" -> NOTHING;
+            case "BLPOP", "BRPOP", "BZPOPMIN", "BZPOPMAX" -> popped(word.substring(1), taken);
+            case "LMPOP", "ZMPOP" -> popped(side(2 + (int) args.number(1)), taken);
+            case "BLMPOP", "BZMPOP" -> popped(side(3 + (int) args.number(2)), taken);
+            case "LMOVE", "BLMOVE" -> moved(side(3), args.is(4, "LEFT") ? "LPUSH" : "RPUSH", taken);
+            case "RPOPLPUSH", "BRPOPLPUSH" -> moved("RPOP", "LPUSH", taken);
+            case "SMOVE" -> taken == 0 ? NOTHING : RequestBytes.words(taken > 0 ? "SREM" : "SADD", key, args.copy(3));
+            case "SPOP" -> taken == 0 ? NOTHING : withReplied("SREM");
+            case "XADD", "XTRIM" -> trimmedTo(after);
+            case "XREADGROUP" -> readGroup();
+            case "XCLAIM", "XAUTOCLAIM", "XDELEX", "XACKDEL", "HGETDEL", "HSETEX" -> asSent();
+            case "SORT" -> null;
+            default -> command.export() == Export.AS_SENT && !command.runsScript() && namesNoOtherKey()
+                    && !command.spec().name().startsWith("balsa|") ? asSent() : null;
+        };
+    }
+
+    private List<byte[]> asSent() {
+        return RequestBytes.words(args);
+    }
+
+    private List<byte[]> words(int from, int to, List<byte[]> into) {
+        for (int i = from; i < to; i++) {
+            into.add(args.copy(i));
+        }
+        return into;
+    }
+
+    private boolean isKey(int i) {
+        return Arrays.equals(key, 0, key.length, args.array(), args.offset(i), args.offset(i) + args.length(i));
+    }
+
+    private boolean namesNoOtherKey() {
+        boolean[] other = {false};
+        return SpecTable.keys(command.spec(), args, i -> other[0] |= !isKey(i)) > 0 && !other[0];
+    }
+
+    /** The command that pops where an argument says. */
+    private String side(int i) {
+        return args.is(i, "LEFT") ? "LPOP" : args.is(i, "RIGHT") ? "RPOP" : args.is(i, "MIN") ? "ZPOPMIN" : "ZPOPMAX";
+    }
+
+    private List<byte[]> popped(String pop, long count) {
+        return count == 0 ? NOTHING : RequestBytes.words(pop, key, count);
+    }
+
+    private @Nullable List<byte[]> moved(String pop, String push, long taken) {
+        if (isKey(1) && isKey(2)) {
+            return RequestBytes.words("LMOVE", key, key, pop.equals("LPOP") ? "LEFT" : "RIGHT",
+                    push.equals("LPUSH") ? "LEFT" : "RIGHT");
+        }
+        return taken >= 0 ? popped(pop, taken) : withReplied(push);
+    }
+
+    /** A command with the elements of the reply, if that was kept. */
+    private @Nullable List<byte[]> withReplied(String word) {
+        if (reply.isLost()) {
+            return null;
+        }
+        List<byte[]> words = RequestBytes.words(word, key);
+        RespReply replied = RespReply.parse(reply.array(), replyFrom, reply.length());
+        List<RespReply> elements = switch (replied) {
+            case RespReply.Array(List<RespReply> items) -> items;
+            case RespReply.SetOf(List<RespReply> items) -> items;
+            default -> List.of(replied);
+        };
+        for (RespReply element : elements) {
+            if (!(element instanceof RespReply.Bulk(byte[] bytes))) {
+                return null;
+            }
+            words.add(bytes);
+        }
+        return words;
+    }
+
+    private List<byte[]> trimmedTo(long size) {
+        List<byte[]> words = words(0, 2, new ArrayList<>());
+        words.addAll(RequestBytes.words("MAXLEN", size));
+        int i = 2;
+        while (i < args.count()) {
+            if (args.is(i, "MAXLEN") || args.is(i, "MINID")) {
+                i += args.is(i + 1, "~") || args.is(i + 1, "=") ? 3 : 2;
+            } else if (args.is(i, "LIMIT") || args.is(i, "NOMKSTREAM")) {
+                i += args.is(i, "LIMIT") ? 2 : 1;
+            } else {
+                break;
+            }
+        }
+        return words(i, args.count(), words);
+    }
+
+    private List<byte[]> readGroup() {
+        List<Integer> keys = new ArrayList<>();
+        SpecTable.keys(command.spec(), args, keys::add);
+        List<Integer> own = keys.stream().filter(this::isKey).toList();
+        List<byte[]> words = words(0, keys.getFirst(), new ArrayList<>());
+        own.forEach(_ -> words.add(key));
+        own.forEach(i -> words.add(args.copy(i + keys.size())));
+        return words;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.balsa.node.reshard;
+
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
+import dev.balsa.proto.resp.RespReply;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The pieces of an attempt on their way to the target: numbered, two at a time, at their pace. Used by one thread. */
+final class PieceQueue {
+    private static final int ON_THEIR_WAY = 2;
+    /** A longer one may go through the log in parts, and the next would overtake it. */
+    private static final int IN_ORDER_MAX_BYTES = 512 << 10;
+    /** Time that was not used is made up for, but no more of it. */
+    private static final long SAVED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final SlotSource source;
+    private final int target;
+    private final long attempt;
+    private final ArrayDeque<CompletableFuture<RespReply>> answers = new ArrayDeque<>();
+    private int sent;
+    private long sentBytes;
+    private long dueNanos;
+
+    PieceQueue(SlotSource source, int target, long attempt) {
+        this.source = source;
+        this.target = target;
+        this.attempt = attempt;
+        this.dueNanos = source.nanos();
+    }
+
+    /** Sends whole keys, as {@link SlotCopy} has read them. */
+    void keys(List<byte[]> piece) throws IOException, InterruptedException {
+        if (!piece.isEmpty()) {
+            pace(send(words("BALSA", "SLOTIN", "PUT"), piece));
+        }
+    }
+
+    /** Sends commands on large values. */
+    void commands(List<byte[]> piece) throws IOException, InterruptedException {
+        if (!piece.isEmpty()) {
+            pace(send(words("BALSA", "SLOTRUN"), piece));
+        }
+    }
+
+    /** @throws IOException unless the target takes commands */
+    void probe() throws IOException, InterruptedException {
+        long _ = send(words("BALSA", "SLOTRUN"), List.of());
+        drain();
+    }
+
+    /** Sends the last commands at once; returns the number of the piece that ends the attempt. */
+    int last(List<byte[]> commands) throws IOException, InterruptedException {
+        if (!commands.isEmpty()) {
+            // If it does not arrive, the next one comes behind a gap and is refused.
+            long _ = send(words("BALSA", "SLOTRUN"), commands);
+        }
+        return sent + 1;
+    }
+
+    private long send(List<byte[]> words, List<byte[]> piece) throws IOException, InterruptedException {
+        words.addAll(words(source.id(), attempt, ++sent));
+        words.addAll(piece);
+        answers.add(source.ask(target, words));
+        long bytes = piece.stream().mapToLong(word -> word.length).sum();
+        sentBytes += bytes;
+        if (bytes > IN_ORDER_MAX_BYTES) {
+            drain();
+        }
+        return bytes;
+    }
+
+    private void pace(long bytes) throws IOException, InterruptedException {
+        long now = source.nanos();
+        dueNanos = now + Math.max(dueNanos - now, -SAVED_NANOS_MAX)
+                + TimeUnit.SECONDS.toNanos(bytes) / source.limits().bytesPerSecond();
+        await(ON_THEIR_WAY - 1);
+        source.rest(Math.max(0, dueNanos - source.nanos()));
+    }
+
+    /** Waits until the target has all. */
+    void drain() throws IOException, InterruptedException {
+        await(0);
+    }
+
+    private void await(int left) throws IOException, InterruptedException {
+        while (answers.size() > left) {
+            if (Groups.number(source.await(answers.remove())) != 1) {
+                throw new IOException("group " + target + " has given the attempt up");
+            }
+        }
+    }
+
+    long sentBytes() {
+        return sentBytes;
+    }
+}

@@ -1,0 +1,164 @@
+package dev.balsa.node.reshard;
+
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.replica.SlotGroup;
+import dev.balsa.node.reshard.ChangedKeys.Name;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Reads the keys of some slots piece by piece, then those that have changed meanwhile. A piece is what stands behind
+ * the head of BALSA SLOTIN PUT: database, key, deadline and value of each. Owned by the group's loop.
+ */
+final class SlotCopy {
+    /** What a key costs beside its bytes, counted as bytes: so a piece of small keys takes no longer than others. */
+    private static final int KEY_BYTES = 256;
+    /** What more changed keys take is guessed. */
+    private static final int WEIGHED_MAX = 1_024;
+    private static final int PAGE = 16;
+    private static final byte[] GONE = {};
+
+    private final SlotGroup replica;
+    private final BitSet slots;
+    private final int pieceBytes;
+    private final ChangedKeys changed;
+    private final LargeKeys large;
+    private int database;
+    private int slot;
+    private long at;
+    private long room;
+    private boolean fenced;
+    private long sentKeys;
+
+    SlotCopy(SlotGroup replica, BitSet slots, MoveLimits limits) {
+        this.replica = replica;
+        this.slots = slots;
+        this.pieceBytes = limits.pieceBytes();
+        this.changed = new ChangedKeys(slots);
+        this.large = new LargeKeys(changed, limits);
+        slot = slots.nextSetBit(0);
+    }
+
+    /** Notes what changes from now on, or no longer; returns which. */
+    boolean follow(boolean on) {
+        replica.runner().follower(on ? large : null);
+        if (on) {
+            replica.applyListeners().add(large);
+        } else {
+            replica.applyListeners().remove(large);
+        }
+        return on;
+    }
+
+    /** Whether nobody knows any more what has changed. */
+    boolean isLost() {
+        return changed.isLost();
+    }
+
+    LargeKeys large() {
+        return large;
+    }
+
+    /** Whether all was read once. */
+    boolean hasReadAll() {
+        return slot < 0;
+    }
+
+    private Keyspace beginPiece() {
+        Keyspace keyspace = replica.keyspace();
+        keyspace.time(keyspace.logMillis(), keyspace.logMillis());
+        room = pieceBytes;
+        return keyspace;
+    }
+
+    /** The next piece of what there is. */
+    List<byte[]> next() {
+        List<byte[]> piece = new ArrayList<>();
+        Keyspace keyspace = beginPiece();
+        while (slot >= 0 && room > 0) {
+            Database from = keyspace.database(database);
+            at = from.readSlot(slot, at, PAGE, ref -> {
+                Name name = new Name(database, key(from, ref));
+                if (room > -pieceBytes) {
+                    add(piece, name, from, ref);
+                } else {
+                    // The page goes on, and the piece is more than full.
+                    changed.add(name);
+                }
+            });
+            if (at < 0) {
+                at = 0;
+                database++;
+            }
+            if (database == keyspace.databases()) {
+                database = 0;
+                slot = slots.nextSetBit(slot + 1);
+            }
+        }
+        return piece;
+    }
+
+    private static ByteBuffer key(Database from, int ref) {
+        byte[] key = new byte[from.keyLength(ref)];
+        MemorySegment.copy(from.segment(), ValueLayout.JAVA_BYTE, from.keyOffset(ref), key, 0, key.length);
+        return ByteBuffer.wrap(key);
+    }
+
+    /** The next piece of what has changed. */
+    List<byte[]> changes() {
+        List<byte[]> piece = new ArrayList<>();
+        Keyspace keyspace = beginPiece();
+        while (changed.size() > 0 && (room > 0 || fenced)) {
+            Name name = changed.first();
+            add(piece, name, keyspace.database(name.database()), name.find(keyspace));
+        }
+        return piece;
+    }
+
+    /** All that has changed, large values as a whole: nothing changes any more. */
+    List<byte[]> last() {
+        fenced = true;
+        return changes();
+    }
+
+    /** What is left to be sent, about. */
+    long changedBytes() {
+        if (large.areWaiting()) {
+            return Long.MAX_VALUE;
+        }
+        Keyspace keyspace = beginPiece();
+        long bytes = large.behindBytes() + (long) changed.size() * KEY_BYTES;
+        int weighed = 0;
+        long values = 0;
+        for (var names = changed.all().iterator(); names.hasNext() && weighed < WEIGHED_MAX; weighed++) {
+            Name name = names.next();
+            int ref = name.find(keyspace);
+            values += ref == Keyspace.MISSING ? 0 : keyspace.database(name.database()).memoryBytes(ref);
+        }
+        return bytes + values * changed.size() / Math.max(1, weighed);
+    }
+
+    private void add(List<byte[]> piece, Name name, Database from, int ref) {
+        changed.remove(name);
+        sentKeys++;
+        room -= KEY_BYTES;
+        boolean gone = ref == Keyspace.MISSING;
+        if (gone || fenced || !large.tryAdd(name, from, ref)) {
+            byte[] value = gone ? GONE : DumpPayload.dumpWhole(from.entry(ref));
+            piece.addAll(words(name.database(), name.key(), gone ? 0 : from.expireAtMillis(ref), value));
+            room -= name.key().length + value.length;
+        }
+    }
+
+    long sentKeys() {
+        return sentKeys;
+    }
+}

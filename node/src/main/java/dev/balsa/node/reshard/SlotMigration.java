@@ -1,0 +1,144 @@
+package dev.balsa.node.reshard;
+
+import static dev.balsa.proxy.backend.RequestBytes.words;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.state.SlotStates.Outcome;
+import dev.balsa.node.engine.state.SlotStates.Outgoing;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.raft.Leadership;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the slots of a group that are ordered elsewhere, step by step, while this node leads it. It keeps nothing that
+ * the next leader would need: whoever that is finds in the group's state whether slots wait for an outcome, and asks
+ * the target for it. Used by one thread at a time.
+ */
+public final class SlotMigration {
+    private static final int ATTEMPTS_BITS = 20;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int ANSWER_MILLIS = 1_000;
+
+    private final SlotSource source;
+    private long attempts;
+    /** Fewer after a step whose keys changed faster than they could be sent. */
+    private int slotsMax = Slots.COUNT;
+    private volatile String doing = "";
+    private long pauseMaxMillis;
+
+    public SlotMigration(SlotSource source) {
+        this.source = source;
+    }
+
+    /**
+     * What goes next.
+     *
+     * @param left how many are ordered to that group, these included
+     */
+    record Next(int target, BitSet slots, int left) {}
+
+    /** What is under way, in a sentence; empty: nothing. Any thread may ask. */
+    String doing() {
+        return doing;
+    }
+
+    /** Takes steps as long as there are any, and as they succeed. */
+    public void run() throws IOException, InterruptedException {
+        boolean more = true;
+        while (more) {
+            Leadership lead = source.leadership();
+            more = lead.isLeader() && step(lead.term());
+        }
+        rest();
+    }
+
+    /** Nothing is ordered any more. */
+    void rest() {
+        doing = "";
+        pauseMaxMillis = 0;
+        slotsMax = Slots.COUNT;
+    }
+
+    private boolean step(long term) throws IOException, InterruptedException {
+        // Behind everything that earlier leaders have written.
+        Optional<Outgoing> waiting = source.await(source.newest(now -> Optional.ofNullable(now.slots().outgoing())));
+        if (waiting.isPresent()) {
+            end(waiting.get(), null);
+            return true;
+        }
+        Next next = source.await(source.between(now -> Optional.ofNullable(next(now)))).orElse(null);
+        if (next == null) {
+            return false;
+        }
+        doing = next.left + " slots are on their way to group " + next.target
+                + (pauseMaxMillis == 0 ? "" : "; the longest pause so far was " + pauseMaxMillis + " ms");
+        if (!source.mayMove()) {
+            throw new IOException(Groups.MAY_NOT_MOVE);
+        }
+        // Numbers of a term are this leader's alone, and grow.
+        MigrationAttempt step = new MigrationAttempt(source, next, term << ATTEMPTS_BITS | ++attempts);
+        Outgoing fenced = step.take();
+        if (fenced == null) {
+            slotsMax = next.slots.cardinality() / 2;
+            return true;
+        }
+        end(fenced, step.transferOwnership());
+        pauseMaxMillis = Math.max(pauseMaxMillis, step.report());
+        return true;
+    }
+
+    /** As many slots of an order as make a step, one at least. */
+    private @Nullable Next next(Keyspace keyspace) {
+        Map.Entry<Integer, BitSet> order = keyspace.slots().orders().firstEntry();
+        if (order == null) {
+            return null;
+        }
+        long keys = 1;
+        for (int i = 0; i < keyspace.databases(); i++) {
+            keys += keyspace.database(i).size();
+        }
+        long each = Math.max(1, keyspace.usedBytes() / keys);
+        BitSet slots = new BitSet();
+        long room = source.limits().stepBytes();
+        BitSet all = order.getValue();
+        for (int slot = all.nextSetBit(0), count = 0; slot >= 0 && room > 0 && count < slotsMax; count++) {
+            slots.set(slot);
+            for (int i = 0; i < keyspace.databases(); i++) {
+                room -= each * keyspace.database(i).sizeOfSlot(slot);
+            }
+            slot = all.nextSetBit(slot + 1);
+        }
+        return new Next(order.getKey(), slots, all.cardinality());
+    }
+
+    /**
+     * Ends the waiting of clients: the target has the slots, or never will.
+     *
+     * @param heard what the target has said, null: nothing. Then it is told that the attempt is void, and says whether
+     *     that is so
+     */
+    private void end(Outgoing fenced, @Nullable Outcome heard) throws IOException, InterruptedException {
+        Outcome outcome = heard;
+        while (outcome == null) {
+            try {
+                outcome = Groups.outcome(source.await(source.ask(fenced.target(),
+                        words("BALSA", "SLOTS", "REFUSE", source.id(), fenced.attempt())), ANSWER_MILLIS));
+            } catch (IOException e) {
+                if (!source.leadership().isLeader()) {
+                    throw e;
+                }
+                source.rest(PAUSE_NANOS);
+            }
+        }
+        if (outcome == Outcome.OWNED) {
+            source.moved(fenced);
+        }
+        String word = outcome == Outcome.OWNED ? "GIVEN" : "KEPT";
+        source.await(source.ask(source.id(), words("BALSA", "SLOTS", word, fenced.attempt())));
+    }
+}

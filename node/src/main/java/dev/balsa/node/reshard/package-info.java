@@ -1,0 +1,5 @@
+/** Online slot migration between groups; {@link dev.balsa.node.engine.state.SlotStates} describes the protocol. */
+@NullMarked
+package dev.balsa.node.reshard;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,151 @@
+package dev.balsa.node.psync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.engine.rdb.RdbDialect;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Where a copy's place is, who can go on, and who is cut. */
+class ReplicationBacklogTest {
+    private static final int MIB = 1 << 20;
+
+    private final ReplicationBacklog stream = new ReplicationBacklog();
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final RedisReplicaLink follower =
+            new RedisReplicaLink(channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.REDIS_8_8,
+                stream::remove);
+
+    @Test
+    void what_a_group_writes_behind_its_view_comes_behind_the_place_of_the_copy() {
+        write("a", "before;");
+        stream.hold("a");
+        write("a", "a behind;");
+        write("b", "b before;");
+        stream.hold("b");
+        write("b", "b behind;");
+        long place = stream.release(List.of(follower), stream.generation());
+        write("a", "later;");
+        assertThat(read(0, place)).isEqualTo("before;b before;");
+        assertThat(read(place, stream.end())).contains("a behind;", "b behind;").endsWith("later;");
+        assertThat(follower.position()).isEqualTo(place);
+    }
+
+    @Test
+    void a_copy_does_not_count_if_the_stream_began_anew_meanwhile() {
+        int generation = stream.generation();
+        stream.hold("a");
+        stream.restart("test");
+        assertThat(stream.release(List.of(follower), generation)).isNegative();
+        assertThat(stream.followers()).isEmpty();
+    }
+
+    @Test
+    void who_was_away_goes_on_as_long_as_the_ring_has_what_he_missed() {
+        stream.keep(MIB);
+        write("a", "x".repeat(MIB / 2));
+        long place = stream.end();
+        String id = stream.id();
+        write("a", "y".repeat(MIB / 2));
+        assertThat(stream.has(place)).isTrue();
+        assertThat(stream.goesOn(follower, id, place)).isTrue();
+        stream.remove(follower);
+        assertThat(stream.goesOn(follower, "another", place)).isFalse();
+        write("a", "z".repeat(MIB));
+        assertThat(stream.has(place)).isFalse();
+        assertThat(stream.goesOn(follower, id, place)).isFalse();
+        assertThat(stream.goesOn(follower, id, stream.end() + 1)).isFalse();
+    }
+
+    @Test
+    void who_leaves_more_unread_than_he_may_is_cut_and_his_changes_are_forgotten() {
+        stream.keep(1);
+        follower.limit(new OutputLimit(MIB, 0, 0));
+        stream.release(List.of(follower), stream.generation());
+        write("a", "x".repeat(MIB / 2));
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isTrue();
+        assertThat(stream.has(0)).isFalse();
+        assertThat(read(0, 4)).isEqualTo("xxxx");
+        write("a", "y".repeat(MIB));
+        write("a", "z".repeat(MIB));
+        channel.runPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(stream.followers()).isEmpty();
+        assertThat(stream.read(0, Unpooled.buffer(), 4)).isZero();
+    }
+
+    @Test
+    void another_goes_on_behind_the_entries_that_it_knows_as_long_as_all_of_it_is_here() {
+        stream.begin("a", 10);
+        stream.begin("b", 20);
+        write("a", "a11;", 10);
+        write("b", "b21;", 20);
+        write("a", "a12;", 11);
+        stream.hold("a");
+        write("a", "a15;", 12);
+        write("b", "b22;", 21);
+        stream.release();
+        stream.assignIndex("a", 15);
+        stream.assignIndex("b", 22);
+        assertThat(after(11, 21)).isEqualTo("a12;b22;a15;");
+        assertThat(follower.position()).isEqualTo(stream.end());
+        assertThat(after(12, 20)).isEqualTo("b21;b22;a15;");
+        assertThat(after(15, 22)).isEmpty();
+        assertThat(after(9, 22)).isNull();
+        stream.restart("test");
+        assertThat(after(15, 22)).isNull();
+    }
+
+    @Test
+    void writes_to_migrated_slots_follow_the_last_write_of_their_source() {
+        stream.keep(MIB);
+        // The slots go from group 0 to group 1 and on to group 2; this node applies the logs in the opposite order.
+        handOver("c", "c takes;", new OwnershipTransfer(2, 0, Map.of(1, 5L)));
+        write("c", "c writes;");
+        handOver("b", "b takes;", new OwnershipTransfer(1, 0, Map.of(0, 7L)));
+        handOver("b", "b fences;", new OwnershipTransfer(1, 5, Map.of()));
+        write("a", "a writes;");
+        assertThat(stream.mark(Map.of(), "1")).isNegative();
+        assertThat(stream.release(List.of(follower), stream.generation())).isNegative();
+        handOver("a", "a fences;", new OwnershipTransfer(0, 7, Map.of()));
+        assertThat(read(0, stream.end())).isEqualTo("a writes;a fences;b takes;b fences;c takes;c writes;");
+        assertThat(stream.mark(Map.of(), "1")).isPositive();
+    }
+
+    private void handOver(String writer, String text, OwnershipTransfer ownershipTransfer) {
+        RespWriter effects = new RespWriter(64);
+        effects.raw(text.getBytes(StandardCharsets.US_ASCII), 0, text.length());
+        stream.append(writer, effects, 0, ownershipTransfer);
+    }
+
+    private @Nullable String after(long a, long b) {
+        byte[] changes = stream.after(Map.of("a", a, "b", b), follower);
+        return changes == null ? null : new String(changes, StandardCharsets.US_ASCII);
+    }
+
+    private void write(String group, String text) {
+        write(group, text, 0);
+    }
+
+    private void write(String group, String text, long before) {
+        RespWriter effects = new RespWriter(64);
+        byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+        effects.raw(bytes, 0, bytes.length);
+        stream.append(group, effects, before);
+    }
+
+    private String read(long from, long to) {
+        ByteBuf into = Unpooled.buffer();
+        assertThat(stream.read(from, into, (int) (to - from))).isEqualTo((int) (to - from));
+        return into.toString(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import io.netty.channel.DefaultEventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** The state of a replica to which a test gives the entries of the log itself. Owned by the test's thread. */
+final class AppliedLog implements AfterEachCallback {
+    private static final long MEMORY_BYTES = 1L << 30;
+
+    private final int databases;
+    private final DefaultEventLoop loop = new DefaultEventLoop();
+    private final EntryRunner runner;
+    private Keyspace keyspace;
+    private long index;
+
+    AppliedLog(int databases) {
+        this.databases = databases;
+        keyspace = new Keyspace(databases, MEMORY_BYTES, true);
+        runner = new EntryRunner(keyspace, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+    }
+
+    /** As all entries so far have left it. */
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** The next entry, with the log's time at which it was written. */
+    void apply(long millis, Args... commands) {
+        EntryWriter entry = new EntryWriter();
+        entry.reset();
+        for (Args command : commands) {
+            entry.append(command, 0);
+        }
+        runner.apply(++index, 1, entry.finish(millis, 0));
+    }
+
+    /** Goes on with what a snapshot has kept, as after a restart. */
+    void restart(Path directory) throws IOException {
+        try (Snapshot view = keyspace.snapshot()) {
+            SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
+        }
+        Keyspace restored = new Keyspace(databases, MEMORY_BYTES, true);
+        runner.restore(restored, index, SnapshotFiles.load(directory, restored));
+        keyspace.close();
+        keyspace = restored;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        keyspace.close();
+        var _ = loop.shutdownGracefully();
+    }
+}

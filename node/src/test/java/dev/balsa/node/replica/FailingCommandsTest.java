@@ -1,0 +1,35 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.testkit.Seed;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Commands whose code throws somewhere in the middle end no replica, and leave all of them with the same state, also
+ * those that are restored or begin anew. The seed is printed and a failure is replayed with -Dbalsa.seed=...
+ */
+class FailingCommandsTest {
+    private static final int ENTRIES = Integer.getInteger("balsa.entries", 3_000);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void replicas_stay_up_and_equal_whatever_command_fails_wherever() throws Throwable {
+        long seed = Seed.of(FailingCommandsTest.class);
+        ClassLoader faulty = new FaultyCode(getClass().getClassLoader());
+        Class<?> replicas = faulty.loadClass(FailingReplicas.class.getName());
+        try {
+            Object failed = replicas.getMethod("run", long.class, int.class, Path.class)
+                    .invoke(null, seed, ENTRIES, directory);
+            System.out.println(failed + " commands failed");
+            assertThat((long) failed).isGreaterThan(ENTRIES / 10);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.testkit.FakeRequest;
+import dev.balsa.raft.MemberFormats;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scripts store what every member of their group would store, also one of an older version. */
+class FeatureGateTest extends LoopSteps {
+    private static final MemberFormats OLD = new MemberFormats(EntryHeader.READS_PARTS, true);
+    private static final MemberFormats NEW = new MemberFormats(EntryHeader.READS_LARGE_MOVES, true);
+    private static final MemberFormats NOT_HEARD = new MemberFormats(EntryHeader.READS, false);
+
+    private final SlotGroup group = new SlotGroup("g0",
+            new SlotGroupConfig(
+                    16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
+            loop, new Surroundings(System::currentTimeMillis),
+            new EntryRunner(
+                    new Keyspace(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime),
+            42);
+
+    @AfterEach
+    void close() {
+        onLoop(() -> {
+            group.close();
+            group.keyspace().close();
+        });
+    }
+
+    @Test
+    void as_long_as_a_member_is_of_an_older_version_scripts_store_what_it_would_store() {
+        raft.formats = OLD;
+        lead(group);
+        assertThat(stored()).isEqualTo("0.10000000000000001");
+        leadAgain(NOT_HEARD);
+        assertThat(stored()).isEqualTo("0.10000000000000001");
+        leadAgain(NEW);
+        assertThat(stored()).isEqualTo("0.1");
+    }
+
+    @Test
+    void level_3_begins_when_every_member_has_it_and_outlasts_a_silent_member() {
+        lead(group);
+        stored();
+        leadAgain(NOT_HEARD);
+        stored();
+        assertThat(group.keyspace().scripts().isLevel3()).isFalse();
+
+        // The leader notices by itself, and records it without a client's write.
+        onLoop(() -> raft.formats = new MemberFormats(EntryHeader.READS_LEVEL_3, true));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        onLoop(() -> {
+            ScriptedRaft.Proposed next = raft.proposed.remove();
+            group.apply(++index, term, next.entry(), next.proposal());
+        });
+        leadAgain(NOT_HEARD);
+        submit(Args.of("INCREX", "n"));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        assertThat(group.keyspace().scripts().isLevel3()).isTrue();
+    }
+
+    @Test
+    void who_does_not_answer_counts_once_all_have_understood() {
+        raft.formats = NEW;
+        lead(group);
+        assertThat(stored()).isEqualTo("0.1");
+        leadAgain(NOT_HEARD);
+        assertThat(stored()).isEqualTo("0.1");
+    }
+
+    @Test
+    void a_replica_that_was_restored_knows_it(@TempDir Path directory) throws IOException {
+        lead(group);
+        assertThat(stored()).isEqualTo("0.1");
+        onLoop(() -> {
+            try (Snapshot view = group.keyspace().snapshot()) {
+                SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        try (Keyspace restored = new Keyspace(16, 1 << 30)) {
+            SnapshotFiles.load(directory, restored);
+            assertThat(restored.scripts().seenAs72()).isTrue();
+        }
+    }
+
+    @Test
+    void no_server_is_followed_as_long_as_a_member_would_pass_over_its_changes() {
+        raft.formats = new MemberFormats(EntryHeader.READS_AS_7_2, true);
+        lead(group);
+        Args follow = Args.of("BALSA", "FOLLOW", "k", "WHERE");
+        submit(follow);
+        assertThat(answers.removeLast()).contains("TRYAGAIN");
+        assertThat(raft.proposed).isEmpty();
+        leadAgain(NEW);
+        submit(follow);
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
+    @Test
+    void no_write_has_a_number_as_long_as_a_member_would_stop_at_it() {
+        raft.formats = new MemberFormats(EntryHeader.READS_SLOTS, true);
+        lead(group);
+        Args open = Args.of("BALSA", "SENDER", "OPEN", "7", "2");
+        submit(open);
+        assertThat(answers.removeLast()).contains("ERR a member does not answer, or is of a version");
+        assertThat(raft.proposed).isEmpty();
+        leadAgain(NEW);
+        submit(open);
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
+    @Test
+    void no_key_is_lent_as_long_as_a_member_would_pass_over_it() {
+        raft.formats = new MemberFormats(EntryHeader.READS_SESSIONS, true);
+        lead(group);
+        Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
+        submit(lend);
+        assertThat(answers.removeLast()).contains("NOLOAN a member does not answer, or is of a version");
+        assertThat(raft.proposed).isEmpty();
+        leadAgain(NEW);
+        submit(lend);
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
+    private void leadAgain(MemberFormats formats) {
+        raft.formats = formats;
+        onLoop(() -> {
+            group.leaderStop();
+            group.leaderStart();
+        });
+    }
+
+    /** What a script leaves that writes a tenth. */
+    private String stored() {
+        submit();
+        onLoop(() -> {
+            ScriptedRaft.Proposed next = raft.proposed.remove();
+            group.apply(++index, term, next.entry(), next.proposal());
+        });
+        return answers.removeLast().split(" ", -1)[1];
+    }
+
+    private void submit() {
+        submit(Args.of("EVAL", "redis.call('SET', 'k', 0.1) return redis.call('GET', 'k')", "1", "k"));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+    }
+
+    private void submit(Args args) {
+        onLoop(() -> group.submit(new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+            @Override
+            protected void ended(String outcome) {
+                answers.add(outcome);
+            }
+        }, args));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.balsa.node.replica;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.engine.value.EncodingLimits;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+
+/** Tests of a group whose loop and log do what the test says, step by step. */
+abstract class LoopSteps {
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+    final EventLoop loop = loops.next();
+    final ScriptedRaft raft = new ScriptedRaft();
+    /** What became of requests, in order. */
+    final List<String> answers = new ArrayList<>();
+
+    long index;
+    long term = 1;
+
+    @AfterEach
+    void endLoop() {
+        var _ = loops.shutdownGracefully();
+    }
+
+    final void lead(SlotGroup group) {
+        onLoop(() -> {
+            group.open(raft);
+            group.leaderStart();
+        });
+    }
+
+    /** Runs a step as one turn of the loop, and what the turn scheduled after it. */
+    final void onLoop(Runnable step) {
+        loop.submit(step).syncUninterruptibly();
+        loop.submit(() -> {}).syncUninterruptibly();
+    }
+
+    final void awaitOnLoop(Callable<Boolean> condition) {
+        await().until(() -> loop.submit(condition).get());
+    }
+
+    /** A majority has confirmed the leader for the reads that wait. */
+    final void roundReady() {
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        raft.rounds.remove().ready(index);
+        onLoop(() -> {});
+        onLoop(() -> {});
+    }
+
+    /** A node without limits and neighbours. */
+    static class Surroundings implements GroupEnvironment {
+        private final LongSupplier wallMillis;
+
+        Surroundings(LongSupplier wallMillis) {
+            this.wallMillis = wallMillis;
+        }
+
+        @Override
+        public LongSupplier wallMillis() {
+            return wallMillis;
+        }
+
+        @Override
+        public String clusterAddress(@Nullable String raftAddress) {
+            return "";
+        }
+
+        @Override
+        public long overMemoryBytes() {
+            return 0;
+        }
+
+        @Override
+        public EvictionSettings eviction() {
+            return EvictionSettings.DEFAULT;
+        }
+
+        @Override
+        public EncodingLimits encodingLimits() {
+            return EncodingLimits.DEFAULT;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import io.netty.channel.DefaultEventLoop;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A key whose slot moves is in one group at every moment, and what comes too late is left out on every replica. */
+final class MovingSlotsTest {
+    /** Of the key "a". */
+    private static final String SLOT = "15495";
+
+    private final DefaultEventLoop loop = new DefaultEventLoop();
+    private final Group source = new Group();
+    private final Group target = new Group();
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private final class Group {
+        final Keyspace keyspace = new Keyspace(2, 1L << 30, true);
+        final EntryRunner runner =
+                new EntryRunner(keyspace, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+        long index;
+
+        void apply(String... commands) {
+            applyUnder(keyspace.slots().version(), commands);
+        }
+
+        /** @param version of the slots that the leader knew when it took the commands */
+        void applyUnder(int version, String... commands) {
+            apply(version, List.of(commands).stream().map(command -> Args.of(command.split(" ", -1))).toList());
+        }
+
+        void apply(int version, List<Args> commands) {
+            EntryWriter entry = new EntryWriter();
+            entry.reset();
+            entry.slotsVersion(version);
+            commands.forEach(command -> entry.append(command, 0));
+            runner.apply(++index, 1, entry.finish(1_000, 0));
+        }
+
+        long size() {
+            return keyspace.database(0).size();
+        }
+
+        String get(String key) {
+            byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
+            Database database = keyspace.database(0);
+            int ref = database.find(bytes, 0, bytes.length);
+            return ref == Keyspace.MISSING ? "" : Long.toString(database.integer(ref));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        source.keyspace.close();
+        target.keyspace.close();
+        var _ = loop.shutdownGracefully();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Up to the last piece. */
+    private void copy() {
+        source.apply("SET a 1", "SET b 2");
+        source.apply("BALSA SLOTS ORDER 0-16383 1 " + SLOT);
+        target.apply(0, List.of(Args.of("BALSA", "SLOTIN", "TAKE", "", "0", "7", "1", SLOT)));
+        byte[] key = bytes("a");
+        Database from = source.keyspace.database(0);
+        List<byte[]> put = new ArrayList<>();
+        for (String word : "BALSA SLOTIN PUT 0 7 1 0 a 0".split(" ", -1)) {
+            put.add(bytes(word));
+        }
+        put.add(DumpPayload.dump(from, from.find(key, 0, key.length)));
+        target.apply(target.keyspace.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+    }
+
+    @Test
+    void a_key_moves_and_is_seen_in_one_group_only() {
+        copy();
+        assertThat(target.size()).isZero();
+        source.apply("BALSA SLOTS FENCE 7 1 " + SLOT);
+        target.apply("BALSA SLOTS OWN 0 7 2 5 1000");
+        source.apply("BALSA SLOTS GIVEN 7");
+        assertThat(source.size()).isEqualTo(1);
+        assertThat(target.get("a")).isEqualTo("1");
+        assertThat(target.keyspace.marks().nextId()).isEqualTo(5);
+        while (source.keyspace.reclaim(10)) {
+            assertThat(source.size()).isEqualTo(1);
+        }
+        assertThat(source.keyspace.slots().orders()).isEmpty();
+    }
+
+    @Test
+    void what_comes_behind_the_fence_is_left_out_whoever_took_it_before() {
+        copy();
+        int before = source.keyspace.slots().version();
+        source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "SET a 3", "SET b 3");
+        source.applyUnder(before, "SET a 4", "FLUSHALL", "SET b 4", "BALSA EXEC 0 0 3 SET b 5 0 3 SET a 5");
+        assertThat(source.get("a")).isEqualTo("1");
+        assertThat(source.get("b")).isEqualTo("4");
+        target.apply("BALSA SLOTS REFUSE 0 7", "BALSA SLOTS OWN 0 7 2 5 1000");
+        assertThat(target.size()).isZero();
+        source.apply("BALSA SLOTS KEPT 7", "SET a 6");
+        assertThat(source.get("a")).isEqualTo("6");
+    }
+
+    @Test
+    void a_flush_voids_what_is_coming() {
+        copy();
+        target.apply("FLUSHALL", "BALSA SLOTS OWN 0 7 2 5 1000");
+        assertThat(target.keyspace.slots().held().isEmpty()).isTrue();
+    }
+
+    @Test
+    void a_replica_that_was_restored_in_the_middle_is_the_same() throws IOException {
+        copy();
+        source.apply("BALSA SLOTS FENCE 7 1 " + SLOT);
+        for (Group group : List.of(source, target)) {
+            try (Snapshot view = group.keyspace.snapshot()) {
+                SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
+            }
+            try (Keyspace restored = new Keyspace(2, 1L << 30, true)) {
+                restored.time(SnapshotFiles.load(directory, restored), 1_000);
+                assertThat(digest(restored)).isEqualTo(digest(group.keyspace));
+                assertThat(restored.slots().toBytes()).isEqualTo(group.keyspace.slots().toBytes());
+            }
+        }
+    }
+
+    private static String digest(Keyspace keyspace) {
+        try (Snapshot view = keyspace.snapshot()) {
+            return StateDigest.of(view).toString();
+        }
+    }
+
+    @Test
+    void without_moves_a_snapshot_says_nothing_of_slots() {
+        source.apply("SET a 1");
+        try (Snapshot view = source.keyspace.snapshot()) {
+            assertThat(view.slots()).isEmpty();
+        }
+        assertThat(source.keyspace.slots().holds(Integer.parseInt(SLOT))).isTrue();
+    }
+}

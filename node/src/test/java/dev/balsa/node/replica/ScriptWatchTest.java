@@ -1,0 +1,230 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.proto.log.EntryReader;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.testkit.FakeRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A script that runs for long, on a leader and then on a follower, which apply the same entries. */
+class ScriptWatchTest extends LoopSteps {
+    private static final String WITHOUT_END = "while true do end redis.call('SET', 'k', 'v')";
+    private static final String LATE = "for i = 1, 2e8 do end return redis.call('SET', 'k', 'v')";
+    private static final String WRITES = "redis.call('SET', 'k', 'v') while true do"
+            + " if redis.call('GET', 'k') == 'x' then return end end";
+
+    private final List<String> told = new CopyOnWriteArrayList<>();
+    private volatile long busyMillis = 1;
+    private final SlotGroup leader = group();
+    private final SlotGroup follower = group();
+
+    @BeforeEach
+    void lead() {
+        lead(leader);
+    }
+
+    @AfterEach
+    void close() {
+        onLoop(() -> {
+            for (SlotGroup group : new SlotGroup[] {leader, follower}) {
+                group.close();
+                group.keyspace().close();
+            }
+        });
+    }
+
+    @Test
+    void one_that_is_ended_before_it_writes_leaves_nothing_on_any_replica() {
+        ByteBuffer entry = run(WITHOUT_END);
+        await().until(leader::isBusy);
+        ask("GET", "k");
+        await().until(() -> !told.isEmpty());
+        assertThat(told.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
+        ask("FUNCTION", "KILL");
+        await().until(() -> !told.isEmpty());
+        assertThat(told.removeFirst()).startsWith("-BUSY ");
+        ask("SCRIPT", "KILL");
+        ByteBuffer verdict = verdict();
+        await().until(() -> told.size() == 2);
+        assertThat(told).contains("+OK").anyMatch(line -> line.contains("killed by user"));
+        follow(entry, verdict);
+        assertThat(has(leader)).isFalse();
+        assertThat(has(follower)).isFalse();
+    }
+
+    @Test
+    void one_that_writes_late_writes_on_every_replica() {
+        ByteBuffer entry = run(LATE);
+        ByteBuffer verdict = verdict();
+        await().until(() -> !told.isEmpty());
+        assertThat(told).containsExactly("+OK");
+        follow(entry, verdict);
+        assertThat(has(leader)).isTrue();
+        assertThat(has(follower)).isTrue();
+    }
+
+    @Test
+    void one_that_has_written_goes_on() {
+        ByteBuffer entry = run(WRITES);
+        await().until(leader::isBusy);
+        ask("SCRIPT", "KILL");
+        await().until(() -> !told.isEmpty());
+        assertThat(told).singleElement().asString().startsWith("-UNKILLABLE ");
+        assertThat(EntryReader.isVerdict(entry)).isFalse();
+        // The node ends: nothing else does.
+        leader.scripts().close();
+    }
+
+    @Test
+    void the_loop_goes_on_beside_it_long_before_others_hear_busy() {
+        busyMillis = 600_000;
+        run(WITHOUT_END);
+        // Only a turn of the loop in the middle of the script runs this.
+        assertThat(loop.submit(() -> leader.scripts().isRunning() && !leader.isBusy()).syncUninterruptibly().getNow())
+                .isTrue();
+        ask("SCRIPT", "KILL");
+        verdict();
+        await().until(() -> told.size() == 2);
+    }
+
+    @Test
+    void who_came_before_others_hear_busy_hears_it_too_and_is_not_served_afterwards() {
+        busyMillis = 600_000;
+        run(WITHOUT_END);
+        ask("SET", "k", "early");
+        onLoop(() -> busyMillis = 1);
+        await().until(() -> !told.isEmpty());
+        assertThat(told.removeFirst()).startsWith("-BUSY Redis is busy running a script.");
+        ask("SCRIPT", "KILL");
+        verdict();
+        await().until(() -> told.size() == 2);
+        ask("SET", "k", "late");
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        assertThat(StandardCharsets.ISO_8859_1.decode(raft.proposed.remove().entry()).toString())
+                .contains("late").doesNotContain("early");
+    }
+
+    @Test
+    void a_transaction_that_only_reads_may_run_one() {
+        Args transaction = Args.of("BALSA", "EXECREAD", "0");
+        assertThat(ScriptReach.mayTakeLong(Objects.requireNonNull(Commands.TABLE.find(transaction)).spec())).isTrue();
+    }
+
+    @Test
+    void what_it_asks_about_the_node_is_the_same_on_every_replica() {
+        ByteBuffer entry = run("return redis.call('SET', 'k', redis.call('INFO', 'server'))");
+        ByteBuffer answer = verdict();
+        await().until(() -> !told.isEmpty());
+        assertThat(told).containsExactly("+OK");
+        follow(entry, answer);
+        assertThat(value(leader)).startsWith("INFO server ").isEqualTo(value(follower));
+    }
+
+    // -- steps ----------------------------------------------------------------------------------------------------
+
+    private SlotGroup group() {
+        return new SlotGroup("g0",
+                new SlotGroupConfig(
+                        16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
+                loop, new Impatient(),
+                new EntryRunner(
+                        new Keyspace(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime,
+                        new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1)), new Talkative())),
+                42);
+    }
+
+    /** Others hear BUSY after a millisecond, or as a test says. */
+    private final class Impatient extends Surroundings {
+        Impatient() {
+            super(System::currentTimeMillis);
+        }
+
+        @Override
+        public long busyReplyMillis() {
+            return busyMillis;
+        }
+    }
+
+    /** Never answers the same. */
+    private static final class Talkative implements MessageSink {
+        @Override
+        public void publish(boolean shard, byte[] channel, byte[] message) {}
+
+        @Override
+        public void answer(Args args, RespWriter reply) {
+            reply.bulk(args.text(0) + " " + args.text(1) + " " + System.nanoTime());
+        }
+    }
+
+    /** Has the leader begin to apply an entry with the script. */
+    private ByteBuffer run(String script) {
+        ask("EVAL", script, "1", "k");
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        ScriptedRaft.Proposed next = raft.proposed.remove();
+        leader.applied().execute(() -> {
+            try {
+                leader.apply(++index, term, next.entry(), next.proposal());
+            } catch (ScriptWatch.Closed end) {
+                index = 0;
+            }
+        });
+        return next.entry();
+    }
+
+    /** What the leader has the log say of the script, as soon as it is committed. */
+    private ByteBuffer verdict() {
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        ByteBuffer entry = raft.proposed.remove().entry();
+        assertThat(EntryReader.isVerdict(entry)).isTrue();
+        leader.scripts().verdicts().committed(entry);
+        return entry;
+    }
+
+    private void follow(ByteBuffer entry, ByteBuffer verdict) {
+        follower.scripts().verdicts().committed(verdict);
+        onLoop(() -> {
+            follower.apply(1, term, entry, null);
+            follower.apply(2, term, verdict, null);
+        });
+        assertThat(follower.scripts().isRunning()).isFalse();
+    }
+
+    private void ask(String... words) {
+        Args args = Args.of(words);
+        leader.submit(new FakeRequest(loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+            @Override
+            protected void ended(String outcome) {
+                told.add(outcome);
+            }
+        }, args);
+    }
+
+    private String value(SlotGroup group) {
+        Args args = Args.of("GET", "k");
+        RespWriter reply = new RespWriter(256);
+        onLoop(() -> Objects.requireNonNull(Commands.TABLE.find(args)).body()
+                .run(Commands.call(group.keyspace(), args, reply)));
+        return new String(reply.copy(), StandardCharsets.US_ASCII).lines().toList().getLast();
+    }
+
+    private boolean has(SlotGroup group) {
+        byte[] name = "k".getBytes(StandardCharsets.US_ASCII);
+        return loop.submit(() -> group.keyspace().database(0).find(name, 0, 1) != Keyspace.MISSING)
+                .syncUninterruptibly()
+                .getNow();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import io.netty.channel.DefaultEventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An entry is applied though the replies to its commands fit no heap: values lie outside of it. */
+class UnreadRepliesTest {
+    private static final int VALUE_BYTES = 100 << 20;
+    private static final int READS = 30;
+    private static final int ELEMENT_BYTES = 64 << 20;
+
+    private final Keyspace keyspace = new Keyspace(16, 1L << 30);
+    private final EntryRunner runner = new EntryRunner(
+            keyspace, new LongReplies(new DefaultEventLoop()), (request, args, took) -> {}, () -> 0);
+    private long index;
+
+    @Test
+    void a_transaction_reads_more_than_the_heap_holds_and_writes() {
+        apply("SETRANGE", "big", "" + (VALUE_BYTES - 1), "x");
+        List<String> words = new ArrayList<>(List.of("BALSA", "EXEC", "0"));
+        for (int i = 0; i < READS; i++) {
+            words.addAll(List.of("0", "2", "GET", "big"));
+        }
+        words.addAll(List.of("0", "2", "INCR", "done"));
+        apply(words.toArray(new String[0]));
+        assertThat(done()).isEqualTo(1);
+        keyspace.close();
+    }
+
+    @Test
+    void a_script_that_reads_more_than_its_memory_ends_by_its_limit() {
+        apply("SETRANGE", "big", "" + (VALUE_BYTES - 1), "x");
+        apply("EVAL", "redis.call('incr', 'done') redis.pcall('get', 'big') redis.call('incr', 'done')", "0");
+        assertThat(done()).isEqualTo(1);
+        keyspace.close();
+    }
+
+    @Test
+    void a_transaction_dumps_a_value_that_fits_no_heap() {
+        apply("SETRANGE", "big", "" + (500 << 20), "x");
+        apply("BALSA", "EXEC", "0", "0", "2", "DUMP", "big", "0", "2", "INCR", "done");
+        assertThat(done()).isEqualTo(1);
+        keyspace.close();
+    }
+
+    /** The list is made under another name, so that it is there at once. */
+    @Test
+    void a_client_that_waits_gets_more_than_the_heap_holds() {
+        EntryWriter entry = new EntryWriter();
+        entry.reset();
+        entry.append(Args.of("BLMPOP", "0", "1", "queue", "LEFT", "COUNT", "1000"), 0);
+        entry.waits();
+        runner.apply(++index, 1, entry.finish(1, 1));
+        String value = "x".repeat(ELEMENT_BYTES);
+        for (int i = 0; i < 8; i++) {
+            apply("RPUSH", "list", value);
+        }
+        apply("RENAME", "list", "queue");
+        apply("INCR", "done");
+        assertThat(keyspace.waiters().isEmpty()).isTrue();
+        assertThat(keyspace.database(0).size()).isEqualTo(1);
+        assertThat(done()).isEqualTo(1);
+        keyspace.close();
+    }
+
+    private long done() {
+        byte[] key = {'d', 'o', 'n', 'e'};
+        return keyspace.database(0).integer(keyspace.database(0).find(key, 0, key.length));
+    }
+
+    private void apply(String... words) {
+        EntryWriter entry = new EntryWriter();
+        entry.reset();
+        entry.append(Args.of(words), 0);
+        runner.apply(++index, 1, entry.finish(1, 1));
+    }
+}

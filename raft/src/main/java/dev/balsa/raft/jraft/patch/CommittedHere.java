@@ -1,0 +1,59 @@
+package dev.balsa.raft.jraft.patch;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.storage.LogManager;
+import dev.balsa.raft.StateMachine;
+import java.lang.invoke.MethodHandle;
+
+/**
+ * Says whether the thread that has learned of committed entries may hand them to the state machine itself. It may hold a
+ * replicator's lock, so it must neither wait nor ask for the node's lock: a few entries with data, for which there is
+ * room. All else is left to JRaft's thread: elections, snapshots, changes of members, a replay. Immutable.
+ */
+final class CommittedHere implements RingGuard.Allowed {
+    private static final int ENTRIES_MAX = 64;
+    private static final String COMMITTED = "COMMITTED";
+    private static final String TASK = "com.alipay.sofa.jraft.core.FSMCallerImpl$ApplyTask";
+    private static final MethodHandle TYPE = Internals.getter(TASK, "type", Object.class);
+    private static final MethodHandle INDEX = Internals.getter(TASK, "committedIndex", long.class);
+
+    private final FSMCaller caller;
+    private final LogManager log;
+    private final StateMachine machine;
+
+    CommittedHere(FSMCaller caller, LogManager log, StateMachine machine) {
+        this.caller = caller;
+        this.log = log;
+        this.machine = machine;
+    }
+
+    @Override
+    public boolean test(Object event) {
+        try {
+            return (Object) TYPE.invokeExact(event) instanceof Enum<?> type
+                    && type.name().equals(COMMITTED)
+                    && fit(caller.getLastAppliedIndex() + 1, (long) INDEX.invokeExact(event));
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private boolean fit(long first, long last) {
+        if (last - first >= ENTRIES_MAX) {
+            return false;
+        }
+        long bytes = 0;
+        for (long index = first; index <= last; index++) {
+            LogEntry entry = log.getEntry(index);
+            if (entry == null || entry.getType() != EntryType.ENTRY_TYPE_DATA) {
+                return false;
+            }
+            bytes += entry.getData().remaining();
+        }
+        return machine.hasCapacity(ENTRIES_MAX, bytes);
+    }
+}

@@ -1,0 +1,261 @@
+package dev.balsa.raft.jraft.patch;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.storage.LogManager.StableClosure;
+import dev.balsa.raft.jraft.rpc.Wakeups;
+import dev.balsa.raft.jraft.segment.SegmentLogStorage;
+import dev.balsa.raft.segment.Journal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the logs of all groups of a process. JRaft has a thread for each, and each waits for an fdatasync of its own.
+ * This one takes what waits in all logs and syncs it at once, by a {@link Journal}.
+ *
+ * <p>Only short entries, which are most: long ones, cuts and all else are left to JRaft's threads. So is everything
+ * while this thread waits for the disk ({@link Member#tick}), and as long as there is one group only.
+ *
+ * <p>Thread-safe.
+ */
+public final class LogThread implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
+    /** Above it, a second write costs more than an fdatasync. */
+    private static final int BYTES_MAX = 64 << 10;
+
+    private final Journal journal;
+    private final Executor workers;
+    private final Thread thread;
+    private final List<Member> members = new CopyOnWriteArrayList<>();
+    private final List<Member> ready = new ArrayList<>();
+    private final Runnable wakeup = this::wake;
+    private volatile boolean signalled;
+    private volatile boolean parked;
+    private volatile boolean closed;
+    /** Odd while logs are written. */
+    private volatile long steps;
+
+    /** @param workers run what may take long */
+    public LogThread(String name, Journal journal, Executor workers) {
+        this.journal = journal;
+        this.workers = workers;
+        thread = Thread.ofPlatform().daemon().name(name).start(this::run);
+    }
+
+    /** The log of one group. */
+    final class Member {
+        private final RingGuard ring;
+        private final SegmentLogStorage log;
+        private final Function<Object, @Nullable Object> closureOf;
+        private final Consumer<Throwable> lost;
+        private @Nullable RingSignal signal;
+        private volatile boolean joined;
+        private volatile boolean held;
+        private int count;
+        private long stepsBefore;
+
+        /** @param lost hears of an exception that cost entries */
+        Member(RingGuard ring, SegmentLogStorage log, Function<Object, @Nullable Object> closureOf,
+                Consumer<Throwable> lost) {
+            this.ring = ring;
+            this.log = log;
+            this.closureOf = closureOf;
+            this.lost = lost;
+        }
+
+        /** @param wakes JRaft's thread */
+        void join(RingSignal wakes) {
+            signal = wakes;
+            joined = true;
+            members.add(this);
+        }
+
+        /** Something was put into the ring. Returns whether this thread sees to it. */
+        boolean isSeenTo() {
+            if (!joined || held || members.size() < 2) {
+                return false;
+            }
+            Wakeups.wake(wakeup);
+            return true;
+        }
+
+        private void leaveToJRaft() {
+            Objects.requireNonNull(signal).wake();
+        }
+
+        /** Begins a turn if there are short entries to write; leaves all else to JRaft's thread. */
+        private boolean begin() {
+            if (!ring.tryTurn()) {
+                leaveToJRaft();
+                return false;
+            }
+            count = 0;
+            int bytes = 0;
+            Object event = ring.waiting(0);
+            while (event != null) {
+                List<LogEntry> entries = entriesOf(event);
+                bytes += entries.isEmpty() ? BYTES_MAX : bytesOf(entries);
+                if (bytes >= BYTES_MAX) {
+                    break;
+                }
+                count++;
+                event = ring.waiting(count);
+            }
+            if (event != null) {
+                leaveToJRaft();
+            }
+            if (count == 0) {
+                ring.endTurn();
+            }
+            return count > 0;
+        }
+
+        private List<LogEntry> entriesOf(Object event) {
+            return closureOf.apply(event) instanceof StableClosure closure && closure.getEntries() != null
+                    ? closure.getEntries()
+                    : List.of();
+        }
+
+        private void addToJournal() {
+            for (int i = 0; i < count; i++) {
+                Object event = ring.waiting(i);
+                if (event == null || !log.addToJournal(entriesOf(event))) {
+                    return;
+                }
+            }
+        }
+
+        private void append() {
+            try {
+                ring.handleNext(count);
+            } catch (Exception e) {
+                lost.accept(e);
+            } finally {
+                ring.endTurn();
+            }
+        }
+
+        /** Called each second. If this thread has not come back from the disk since, JRaft's does the work. */
+        void tick() {
+            long now = steps;
+            held = (now & 1) == 1 && now == stepsBefore;
+            stepsBefore = now;
+            if (held) {
+                leaveToJRaft();
+            }
+        }
+
+        /** JRaft's thread does all from now on. */
+        void leave() {
+            joined = false;
+            members.remove(this);
+            leaveToJRaft();
+        }
+    }
+
+    private static int bytesOf(List<LogEntry> entries) {
+        int bytes = 0;
+        for (LogEntry entry : entries) {
+            bytes += entry.getData() == null ? 0 : Math.min(BYTES_MAX, entry.getData().remaining());
+        }
+        return bytes;
+    }
+
+    private void run() {
+        try {
+            long step = 0;
+            while (!closed) {
+                await();
+                steps = ++step;
+                writeAll();
+                steps = ++step;
+                long due = journal.due();
+                if (due > 0) {
+                    workers.execute(() -> finishDue(due));
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            // It may have forgotten what it had in hand.
+            members.forEach(member -> member.lost.accept(e));
+            throw e;
+        }
+    }
+
+    private void writeAll() {
+        for (Member member : members) {
+            if (member.begin()) {
+                ready.add(member);
+            }
+        }
+        if (ready.size() > 1) {
+            writeJournal();
+        }
+        // The answers of all groups to one leader leave as one message.
+        try (Wakeups _ = Wakeups.hold()) {
+            ready.forEach(Member::append);
+        }
+        ready.clear();
+    }
+
+    private void wake() {
+        signalled = true;
+        if (parked) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void await() {
+        if (!signalled) {
+            parked = true;
+            while (!signalled && !closed) {
+                LockSupport.park(this);
+            }
+            parked = false;
+        }
+        signalled = false;
+    }
+
+    private void writeJournal() {
+        ready.forEach(Member::addToJournal);
+        long began = System.nanoTime();
+        try {
+            journal.write();
+            ready.getFirst().log.synced(System.nanoTime() - began);
+        } catch (IOException e) {
+            // Each log is synced for itself then, and says if it cannot be.
+            LOG.warn("The journal could not be written: {}", e.toString());
+        }
+    }
+
+    private void finishDue(long due) {
+        try {
+            journal.checkpoint(due);
+        } catch (IOException e) {
+            LOG.warn("The journal keeps what it has, because a log could not be synced: {}", e.toString());
+        }
+    }
+
+    /** Comes after the groups were closed. */
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+        try {
+            thread.join();
+            journal.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            LOG.warn("The journal keeps what it has: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package dev.balsa.raft.jraft.patch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.rpc.RpcUtils;
+import dev.balsa.raft.jraft.JRaftHost;
+import dev.balsa.testkit.Ports;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class RpcThreadsTest {
+    @Test
+    void what_jraft_leaves_to_a_thread_wakes_none_of_its_own() throws Exception {
+        var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Ports.free()));
+        try {
+            var ran = new CompletableFuture<Boolean>();
+            var _ = RpcUtils.runInThread(() -> ran.complete(Thread.currentThread().isVirtual()));
+            assertThat(ran.get(30, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            host.close();
+        }
+    }
+}
