@@ -40,7 +40,7 @@ final class Calling {
         int wanted = code[pc + 3];
         e.at(pc);
         if (count >= 0) {
-            e.x().f().load(a).load(a).number(count).call(Calls.class, "room", Emitter.OBJECTS, Emitter.OBJECT, Emitter.INT)
+            e.x().f().load(a).load(a).number(count).call(Calls.class, "argumentArray", Emitter.OBJECTS, Emitter.OBJECT, Emitter.INT)
                     .fill(a + 1, count).number(count).call(Calls.class, "call", Emitter.OBJECT, Emitter.STATE,
                             Emitter.FRAME, Emitter.OBJECT, Emitter.OBJECTS, Emitter.INT);
         } else {
