@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
@@ -82,9 +82,9 @@ final class ClusterMeet {
         }
     }
 
-    private static boolean isEmpty(Keyspace keyspace) {
-        for (int i = 0; i < keyspace.databases(); i++) {
-            if (keyspace.database(i).size() > 0) {
+    private static boolean isEmpty(ReplicaState state) {
+        for (int i = 0; i < state.keyspace().databases(); i++) {
+            if (state.keyspace().database(i).size() > 0) {
                 return false;
             }
         }

@@ -2,8 +2,8 @@ package dev.balsa.node;
 
 import dev.balsa.node.cluster.LeaderBalancer;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import java.util.concurrent.CompletableFuture;

@@ -3,12 +3,12 @@ package dev.balsa.node;
 import dev.balsa.node.cluster.InitialMap;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.ClusterSpec;
 import dev.balsa.node.files.Directories;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.SlotGroupConfig;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.raft.RaftConfig;
@@ -178,7 +178,7 @@ final class LocalReplicas implements AutoCloseable {
             Thread.ofPlatform().daemon().name("balsa-groups").start(() -> {
                 try {
                     // What is committed, and not what the log said once: else groups that have ended would come back.
-                    ClusterMetadata newest = first.newest(Keyspace::cluster).get(ANSWER_SECONDS, TimeUnit.SECONDS);
+                    ClusterMetadata newest = first.newest(ReplicaState::cluster).get(ANSWER_SECONDS, TimeUnit.SECONDS);
                     follow(newest);
                     followed = newest;
                 } catch (InterruptedException e) {

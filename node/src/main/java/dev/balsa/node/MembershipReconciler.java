@@ -2,8 +2,8 @@ package dev.balsa.node;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.StartMap;
-import dev.balsa.node.engine.state.SharedMap;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.Args;

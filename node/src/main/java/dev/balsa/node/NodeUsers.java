@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.state.SharedUsers;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.UserFile;

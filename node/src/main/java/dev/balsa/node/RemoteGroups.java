@@ -65,7 +65,7 @@ final class RemoteGroups {
         return members.contains(self) ? List.of() : members;
     }
 
-    private boolean rejectIfNotOwned(int group) {
+    private boolean isRemote(int group) {
         return !members(group).isEmpty();
     }
 
@@ -113,7 +113,7 @@ final class RemoteGroups {
         leaders.owners().learn(news.text("moved"));
         for (StatusReply group : news.list("groups")) {
             int id = (int) group.number("id");
-            if (group.text("role").equals("leader") && rejectIfNotOwned(id)) {
+            if (group.text("role").equals("leader") && isRemote(id)) {
                 // One that was deposed and does not know it has a lower term than the next.
                 leaders.onLeader(id, group.number("term"), node.raftAddress());
             }
@@ -134,7 +134,7 @@ final class RemoteGroups {
      * @param address of the one that is known, and does not lead any more; else empty
      */
     void wanted(int group, String address) {
-        if (!rejectIfNotOwned(group)) {
+        if (!isRemote(group)) {
             return;
         }
         ClusterMap.Node known = leaders.leader(group);

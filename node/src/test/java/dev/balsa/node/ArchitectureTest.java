@@ -56,7 +56,7 @@ class ArchitectureTest {
             .resideInAPackage("..node.command..")
             .should()
             .dependOnClassesThat(resideInAPackage("dev.balsa..")
-                    .and(not(resideInAnyPackage("..node.command..", "..node.engine..", "..node.lua..",
+                    .and(not(resideInAnyPackage("..node.command..", "..node.state..", "..node.engine..", "..node.lua..",
                             "dev.balsa.proto.."))));
 
     @ArchTest
@@ -70,7 +70,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_clock_and_no_chance = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.command..", "..node.lua..")
+            .resideInAnyPackage("..node.engine..", "..node.state..", "..node.command..", "..node.lua..")
             .should()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))
@@ -86,7 +86,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule apply_has_no_hash_order_and_no_threads = noClasses()
             .that()
-            .resideInAnyPackage("..node.engine..", "..node.command..", "..node.lua..")
+            .resideInAnyPackage("..node.engine..", "..node.state..", "..node.command..", "..node.lua..")
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.util\\.(HashMap|HashSet|IdentityHashMap|WeakHashMap|Random|SplittableRandom|UUID|Date)"

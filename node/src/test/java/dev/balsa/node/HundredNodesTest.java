@@ -6,7 +6,7 @@ import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.Args;

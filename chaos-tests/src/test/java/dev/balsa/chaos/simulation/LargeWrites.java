@@ -4,7 +4,7 @@ import static dev.balsa.proxy.backend.RequestBytes.request;
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
@@ -92,22 +92,22 @@ final class LargeWrites {
     }
 
     /** All that a client could find out about each key, however it is kept. */
-    static Map<String, String> contents(Keyspace keyspace) {
+    static Map<String, String> contents(ReplicaState state) {
         Map<String, String> contents = new TreeMap<>();
         for (String key : KEYS) {
-            long millis = Long.parseLong(read(keyspace, "PTTL", key).substring(1).strip());
-            String stream = read(keyspace, "XINFO", "STREAM", key, "FULL", "COUNT", "0")
+            long millis = Long.parseLong(read(state, "PTTL", key).substring(1).strip());
+            String stream = read(state, "XINFO", "STREAM", key, "FULL", "COUNT", "0")
                     .replaceAll("radix-tree-\\w+\\s+:\\d+", "");
-            contents.put(key, millis >= 0 && millis < 10_000 ? DIES_SOON : read(keyspace, "DEBUG", "DIGEST-VALUE", key)
-                    + read(keyspace, "PEXPIRETIME", key) + stream);
+            contents.put(key, millis >= 0 && millis < 10_000 ? DIES_SOON : read(state, "DEBUG", "DIGEST-VALUE", key)
+                    + read(state, "PEXPIRETIME", key) + stream);
         }
         return contents;
     }
 
-    private static String read(Keyspace keyspace, Object... words) {
+    private static String read(ReplicaState state, Object... words) {
         Args args = request(words(words));
         RespWriter reply = new RespWriter(256);
-        Objects.requireNonNull(Commands.TABLE.find(args)).body().run(Commands.call(keyspace, args, reply).next(0, 0));
+        Objects.requireNonNull(Commands.TABLE.find(args)).body().run(Commands.call(state, args, reply).next(0, 0));
         return new String(reply.copy(), StandardCharsets.ISO_8859_1).replace("\r\n", " ");
     }
 }

@@ -179,7 +179,7 @@ final class SimulatedClient {
         if (unknown == Unknown.ASKED_TOO_EARLY) {
             if (replica.group().leads()) {
                 Map<Long, RespReply> replies = new HashMap<>();
-                replica.group().keyspace().sessions().resume(sender, 0, 0, (ran, reply) -> replies.put(ran,
+                replica.group().state().sessions().resume(sender, 0, 0, (ran, reply) -> replies.put(ran,
                         new RespReply.Bulk(reply == null ? new byte[0] : reply)));
                 resumed(operation, replies);
             } else {

@@ -5,7 +5,7 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
@@ -117,7 +117,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
             tell(any, words("BALSA", "SLOTS", "CANCEL"));
         } else if (random.nextInt(3) == 0) {
             for (int id = 0; id < groups.size(); id++) {
-                if (leader(id).group().keyspace().slots().holds(LargeWrites.SLOT)) {
+                if (leader(id).group().state().slots().holds(LargeWrites.SLOT)) {
                     tell(id, writes.next());
                 }
             }
@@ -138,7 +138,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
             }
             if (random.nextInt(50) == 0) {
                 // A target gives up what has stopped coming; it may be wrong about that.
-                leader(id).group().keyspace().slots().open()
+                leader(id).group().state().slots().open()
                         .forEach((source, attempt) -> tell(group, words("BALSA", "SLOTS", "REFUSE", source, attempt)));
             }
         }
@@ -147,7 +147,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
     @Override
     public boolean goOn() {
         return sending || !messages.isEmpty()
-                || IntStream.range(0, groups.size()).anyMatch(id -> leader(id).group().keyspace().slots().isMoving());
+                || IntStream.range(0, groups.size()).anyMatch(id -> leader(id).group().state().slots().isMoving());
     }
 
     /** One that believes that it leads, else any. */
@@ -191,14 +191,14 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         CompletableFuture<RespReply> answer = new CompletableFuture<>();
         Args args = request(words);
         commandsBehind += args.is(1, "SLOTRUN") && args.count() > 5 + 4 * LargeWrites.KEYS.size()
-                && from.group().keyspace().slots().outgoing() != null ? 1 : 0;
+                && from.group().state().slots().outgoing() != null ? 1 : 0;
         // What the source has while the slots wait.
-        Map<String, String> sent = args.count() > 2 && args.is(2, "OWN") ? leaving(from.group().keyspace()) : null;
+        Map<String, String> sent = args.count() > 2 && args.is(2, "OWN") ? leaving(from.group().state()) : null;
         Message message = new Message(nowMillis() + random.nextInt(3), () -> {
             SimulatedReplica to = leader(group);
             var _ = submit(to, words).whenComplete((reply, failure) -> {
                 if (sent != null && reply instanceof RespReply.Simple(String outcome) && outcome.equals("OWNED")) {
-                    compare(sent, to.group().keyspace());
+                    compare(sent, to.group().state());
                 }
                 if (random.nextDouble() >= loss) {
                     var _ = failure == null ? answer.complete(reply) : answer.completeExceptionally(failure);
@@ -213,12 +213,12 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return answer;
     }
 
-    private static Map<String, String> leaving(Keyspace source) {
+    private static Map<String, String> leaving(ReplicaState source) {
         return source.slots().isLeaving(LargeWrites.SLOT) ? LargeWrites.contents(source) : Map.of();
     }
 
     /** The target has just applied OWN, and nothing behind it. */
-    private void compare(Map<String, String> sent, Keyspace target) {
+    private void compare(Map<String, String> sent, ReplicaState target) {
         handovers++;
         Map<String, String> there = sent.isEmpty() ? sent : LargeWrites.contents(target);
         sent.forEach((key, content) -> {
@@ -236,7 +236,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         BitSet all = new BitSet();
         for (SimulatedGroup group : groups) {
             assertThat(group.replicas().stream().map(SimulatedReplica::digest).distinct()).hasSize(1);
-            BitSet held = group.replicas().getFirst().group().keyspace().slots().held();
+            BitSet held = group.replicas().getFirst().group().state().slots().held();
             assertThat(all.intersects(held)).as("a slot is in two groups").isFalse();
             all.or(held);
         }

@@ -1,8 +1,6 @@
 package dev.balsa.chaos.simulation;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.EntryRunner;
 import dev.balsa.node.replica.EvictionSettings;
@@ -13,6 +11,8 @@ import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.replica.SlotGroupConfig;
 import dev.balsa.node.replica.SlotGroupStateMachine;
 import dev.balsa.node.replica.SnapshotTrigger;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -28,7 +28,7 @@ final class SimulatedReplica {
     private static final long ARENA_BYTES = 1 << 24;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final Keyspace keyspace = newKeyspace();
+    private final ReplicaState state = newState();
     private final SlotGroup group;
     private final SlotGroupStateMachine machine;
     private final ArrayDeque<Runnable> afterEntries = new ArrayDeque<>();
@@ -41,18 +41,18 @@ final class SimulatedReplica {
         SlotGroupConfig config = new SlotGroupConfig(
                 1, ARENA_BYTES, 1 << 16, 64, 1 << 16, 2, 1 << 20, 100, 1 << 20, () -> 1 << 30, 1 << 30, false);
         EntryRunner runner = new EntryRunner(
-                keyspace, new LongReplies(channel.eventLoop()), (request, args, took) -> {}, nanos);
+                state, new LongReplies(channel.eventLoop()), (request, args, took) -> {}, nanos);
         this.group = new SlotGroup("simulated", config, channel.eventLoop(), new Surroundings(wallMillis), runner, seed);
         this.machine = new SlotGroupStateMachine(group, config, new SlotGroupStateMachine.Parts(
-                SimulatedReplica::newKeyspace, background, new SnapshotTrigger(config.snapshotLogBytes(), () -> {}),
+                SimulatedReplica::newState, background, new SnapshotTrigger(config.snapshotLogBytes(), () -> {}),
                 new SlotGroupStateMachine.Views(), new SavedState(), (term, address) -> {}, "self",
                 cause -> {
                     throw new IllegalStateException("a replica failed", cause);
                 }));
     }
 
-    private static Keyspace newKeyspace() {
-        return new Keyspace(1, ARENA_BYTES);
+    private static ReplicaState newState() {
+        return new ReplicaState(1, ARENA_BYTES);
     }
 
     StateMachine machine() {
@@ -87,9 +87,9 @@ final class SimulatedReplica {
         afterEntries.add(task);
     }
 
-    StateDigest digest() {
-        try (Snapshot view = keyspace.snapshot()) {
-            return StateDigest.of(view);
+    DataDigest digest() {
+        try (StateSnapshot view = state.snapshot()) {
+            return view.digest();
         }
     }
 

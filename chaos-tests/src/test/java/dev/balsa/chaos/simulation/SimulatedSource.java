@@ -1,12 +1,13 @@
 package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.state.SlotStates.Outgoing;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.reshard.MoveLimits;
 import dev.balsa.node.reshard.SlotMigration;
 import dev.balsa.node.reshard.SlotSource;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outgoing;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.raft.Leadership;
@@ -41,7 +42,7 @@ final class SimulatedSource implements SlotSource {
 
     /** Has the sender begin, if this replica believes that it leads and has something to send. */
     void look() {
-        var slots = replica.group().keyspace().slots();
+        var slots = replica.group().state().slots();
         if (running == null && leadership().isLeader() && (slots.outgoing() != null || !slots.orders().isEmpty())) {
             running = new Fiber(() -> {
                 try {
@@ -101,7 +102,7 @@ final class SimulatedSource implements SlotSource {
     }
 
     @Override
-    public <T> CompletableFuture<T> newest(Function<Keyspace, T> look) {
+    public <T> CompletableFuture<T> newest(Function<ReplicaState, T> look) {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
         replica.raft().readIndex(new RaftGroup.ReadDone() {
             @Override
@@ -118,15 +119,15 @@ final class SimulatedSource implements SlotSource {
     }
 
     @Override
-    public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
-        return CompletableFuture.supplyAsync(() -> look.apply(replica.group().keyspace()), replica::afterEntries);
+    public <T> CompletableFuture<T> between(Function<ReplicaState, T> look) {
+        return CompletableFuture.supplyAsync(() -> look.apply(replica.group().state()), replica::afterEntries);
     }
 
     @Override
     public CompletableFuture<Runnable> freeze(Consumer<Keyspace> look) {
-        return between(keyspace -> {
-            Snapshot view = keyspace.snapshot();
-            look.accept(keyspace);
+        return between(state -> {
+            StateSnapshot view = state.snapshot();
+            look.accept(state.keyspace());
             return () -> replica.afterEntries(view::close);
         });
     }

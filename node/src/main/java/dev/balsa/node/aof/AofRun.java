@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.memory.OutOfSpaceException;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -44,8 +45,9 @@ final class AofRun {
         this.times = times;
         this.keyspace = keyspace;
         this.odd = odd;
-        call = new Call(keyspace, args, reply, scripting);
-        partCall = new Call(keyspace, part, reply, scripting);
+        ReplicaState state = new ReplicaState(keyspace);
+        call = new Call(state, args, reply, scripting);
+        partCall = new Call(state, part, reply, scripting);
     }
 
     long commands() {
@@ -119,7 +121,7 @@ final class AofRun {
         if (command == null) {
             throw in.problem("unknown command '" + shown(words) + "'");
         }
-        if (command.rejectIfNotOwned()) {
+        if (command.isServedElsewhere()) {
             return; // It changes no data.
         }
         if (!command.spec().accepts(words.count())) {

@@ -51,7 +51,7 @@ public record ContentDigest(long high, long low, long keys) {
     /** Returns the digest of each key as {@code "db 0 name"} and of each library; reads the view to its end. */
     static Map<String, ContentDigest> byKey(Snapshot snapshot) {
         Map<String, ContentDigest> digests = new HashMap<>();
-        snapshot.scripts().libraries().forEach((name, code) -> digests.put("library " + name, of(bytes(code), 0)));
+        snapshot.libraries().forEach((name, code) -> digests.put("library " + name, of(bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
             byte[] key = key(entry);
             digests.put("db " + database + " " + new String(key, StandardCharsets.ISO_8859_1),
@@ -62,7 +62,7 @@ public record ContentDigest(long high, long low, long keys) {
 
     /** Visits each library and each key, without what Redis does not replicate; reads the view to its end. */
     static void forEachReplicated(Snapshot snapshot, boolean exact, Consumer<KeyDigest> visitor) {
-        snapshot.scripts().libraries().forEach((name, code) -> visitor.accept(
+        snapshot.libraries().forEach((name, code) -> visitor.accept(
                 new KeyDigest(() -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
         snapshot.forEach((database, entry) -> {
             byte[] key = key(entry);

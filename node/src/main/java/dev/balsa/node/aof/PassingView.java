@@ -5,10 +5,8 @@ import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -17,6 +15,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.SortedMap;
 
 /*
  *     dump       a b c d e f g h ...        all but c and f pass by, whenever somebody looks
@@ -43,11 +42,12 @@ final class PassingView implements Snapshot {
         sizes = new long[keyspace.databases()];
         sizesWithExpiry = new long[sizes.length];
         keyspace.timeOfLoading(0);
+        ReplicaState state = new ReplicaState(keyspace);
         DumpSlices.read(dump, listener, view -> {
-            view.scripts().libraries().values().forEach(keyspace.scripts()::library);
+            view.libraries().values().forEach(keyspace.libraries()::add);
             view.forEach((database, entry) -> {
                 if (isNamed(entry)) {
-                    hold(keyspace, database, entry);
+                    hold(state, database, entry);
                 } else {
                     sizes[database]++;
                     sizesWithExpiry[database] += entry.expireAtMillis() == 0 ? 0 : 1;
@@ -64,7 +64,7 @@ final class PassingView implements Snapshot {
     }
 
     /** Copies a key into a keyspace. */
-    static void hold(Keyspace keyspace, int database, EntryView entry) {
+    static void hold(ReplicaState state, int database, EntryView entry) {
         byte[] key = new byte[entry.keyLength()];
         MemorySegment.copy(entry.segment(), ValueLayout.JAVA_BYTE, entry.keyOffset(), key, 0, key.length);
         Args restore = Args.of(word("RESTORE"), key, word(Long.toString(entry.expireAtMillis())),
@@ -72,7 +72,7 @@ final class PassingView implements Snapshot {
         RespWriter reply = new RespWriter(64);
         var command = Commands.TABLE.find(restore);
         if (command != null) {
-            command.run(Commands.call(keyspace, restore, reply).next(database, 0));
+            command.run(Commands.call(state, restore, reply).next(database, 0));
         }
         if (reply.length() == 0 || reply.array()[0] != '+') {
             throw new UncheckedIOException(new IOException("a value cannot be held: "
@@ -113,8 +113,6 @@ final class PassingView implements Snapshot {
         return sizesWithExpiry[database] + held.sizeWithExpiry(database);
     }
 
-    // -- what no file has beside its keys -------------------------------------------------------------------------
-
     @Override
     public long logMillis() {
         return held.logMillis();
@@ -126,53 +124,8 @@ final class PassingView implements Snapshot {
     }
 
     @Override
-    public byte[] marks() {
-        return held.marks();
-    }
-
-    @Override
-    public byte[] waiters() {
-        return held.waiters();
-    }
-
-    @Override
-    public boolean hasNoWaiters() {
-        return held.hasNoWaiters();
-    }
-
-    @Override
-    public ClusterMetadata cluster() {
-        return held.cluster();
-    }
-
-    @Override
-    public byte[] source() {
-        return held.source();
-    }
-
-    @Override
-    public byte[] slots() {
-        return held.slots();
-    }
-
-    @Override
-    public byte[] sessions() {
-        return held.sessions();
-    }
-
-    @Override
-    public byte[] transactions() {
-        return held.transactions();
-    }
-
-    @Override
-    public Scripts.View scripts() {
-        return held.scripts();
-    }
-
-    @Override
-    public LongCommand.View longCommand() {
-        return held.longCommand();
+    public SortedMap<String, byte[]> libraries() {
+        return held.libraries();
     }
 
     @Override

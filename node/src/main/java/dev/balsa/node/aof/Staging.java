@@ -1,10 +1,11 @@
 package dev.balsa.node.aof;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
+import dev.balsa.node.state.ReplicaState;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
@@ -93,10 +94,11 @@ public final class Staging implements AutoCloseable {
         Keyspace matches = new Keyspace(DATABASES, ARENA_BYTES);
         try {
             matches.timeOfLoading(0);
+            ReplicaState state = new ReplicaState(matches);
             forEach((database, entry) -> {
                 if (keys.test(entry.segment().asSlice(entry.keyOffset(), entry.keyLength())
                         .toArray(ValueLayout.JAVA_BYTE))) {
-                    PassingView.hold(matches, database, entry);
+                    PassingView.hold(state, database, entry);
                 }
             });
             return new Staging(data, matches);
@@ -140,7 +142,7 @@ public final class Staging implements AutoCloseable {
 
     /** The codes of the libraries of functions. */
     public Collection<byte[]> libraries() {
-        return view.scripts().libraries().values();
+        return view.libraries().values();
     }
 
     /** Visits all keys, database by database. May be called once. */
@@ -150,7 +152,7 @@ public final class Staging implements AutoCloseable {
 
     /** The same for the same keys and values. Instead of {@link #forEach}. */
     public String digest() {
-        return StateDigest.of(view).toString();
+        return DataDigest.of(view).toString();
     }
 
     /** Visits what a replica of Redis would have of each key and library. Instead of {@link #forEach}. */

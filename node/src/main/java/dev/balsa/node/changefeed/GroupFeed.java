@@ -2,11 +2,11 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -205,11 +205,11 @@ final class GroupFeed extends EffectOutput implements ApplyListener {
     }
 
     @Override
-    public void entryEnds(Keyspace keyspace) {
+    public void entryEnds(ReplicaState state) {
         onPublished();
-        effects.deaths(keyspace);
+        effects.deaths(state.keyspace());
         if (text.length() > 0) {
-            add(keyspace.logMillis());
+            add(state.keyspace().logMillis());
             text.reset();
             forgetDatabase();
             news.run();

@@ -1,6 +1,6 @@
 package dev.balsa.node.cluster;
 
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.Comparator;
 import java.util.HashMap;

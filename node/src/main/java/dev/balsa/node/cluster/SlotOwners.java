@@ -1,6 +1,6 @@
 package dev.balsa.node.cluster;
 
-import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.SlotMap;

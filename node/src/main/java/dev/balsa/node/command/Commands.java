@@ -39,7 +39,7 @@ import dev.balsa.node.command.string.BitCommands;
 import dev.balsa.node.command.string.CounterCommands;
 import dev.balsa.node.command.string.HyperLogLogCommands;
 import dev.balsa.node.command.string.StringCommands;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class Commands {
     private Commands() {}
 
     /** An execution whose scripts reach nothing but the keyspace. */
-    public static Call call(Keyspace keyspace, Args args, RespWriter reply) {
-        return new Call(keyspace, args, reply, new Scripting(TABLE, Scripting.Surroundings.NONE));
+    public static Call call(ReplicaState state, Args args, RespWriter reply) {
+        return new Call(state, args, reply, new Scripting(TABLE, Scripting.Surroundings.NONE));
     }
 }

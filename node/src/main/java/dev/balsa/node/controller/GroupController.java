@@ -6,13 +6,13 @@ import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.node.cluster.SlotSpread;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.reshard.Groups;
 import dev.balsa.node.reshard.NodeStatusClient;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class GroupController {
             busy = true;
             Thread.ofVirtual().name("balsa-steward").start(() -> {
                 try {
-                    step(Groups.get(first.newest(Keyspace::cluster)));
+                    step(Groups.get(first.newest(ReplicaState::cluster)));
                     told = "";
                 } catch (IOException | RuntimeException e) {
                     report(String.valueOf(e.getMessage()));

@@ -1,12 +1,12 @@
 package dev.balsa.node.controller;
 
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.reshard.Groups;
 import dev.balsa.node.reshard.NodeStatusClient;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public final class PlacementController {
             busy = true;
             Thread.ofVirtual().name("balsa-replicas").start(() -> {
                 try {
-                    step(Groups.get(first.newest(Keyspace::cluster)));
+                    step(Groups.get(first.newest(ReplicaState::cluster)));
                 } catch (IOException | RuntimeException e) {
                     LOG.debug("where replicas belong is looked at again", e);
                 } catch (InterruptedException e) {

@@ -2,11 +2,11 @@ package dev.balsa.node.controller;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.state.TransactionTable;
-import dev.balsa.node.engine.state.TransactionTable.Change;
-import dev.balsa.node.engine.state.TransactionTable.Outcome;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.reshard.Groups;
+import dev.balsa.node.state.TransactionTable;
+import dev.balsa.node.state.TransactionTable.Change;
+import dev.balsa.node.state.TransactionTable.Outcome;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

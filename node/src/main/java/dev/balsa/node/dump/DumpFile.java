@@ -7,6 +7,7 @@ import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.Pace;
 import dev.balsa.node.replica.SavedState;
 import dev.balsa.node.replica.SnapshotFiles;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.raft.jraft.SavedSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -203,7 +204,7 @@ public final class DumpFile {
             if (snapshots.size() == 1) {
                 copy(snapshots.firstEntry().getValue(), into, pace);
             } else {
-                RdbMerge.write(snapshots, Map.of(), into, pace);
+                RdbMerge.write(snapshots, SlotStates.OWNERSHIP, Map.of(), into, pace);
             }
             into.force(true);
             return true;

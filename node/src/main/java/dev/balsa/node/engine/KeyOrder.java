@@ -37,7 +37,7 @@ final class KeyOrder {
     long scan(long cursor, int count, Database.KeyVisitor visitor) {
         int slot = (int) (cursor >>> 33) & (KeyHash.SLOTS - 1);
         KeyWalker.Limited limited = new KeyWalker.Limited(visitor, Math.max(1, count), false);
-        if (keyspace.slots().version() != 0) {
+        if (keyspace.slots().isActive()) {
             return scanOwn(slot, cursor & 0x1_ffff_ffffL, limited);
         }
         long end = walk(slot, cursor & 0x1_ffff_ffffL, KeyHash.SLOTS, limited);

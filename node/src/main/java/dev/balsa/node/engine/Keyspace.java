@@ -1,20 +1,14 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.node.engine.state.Scripts;
-import dev.balsa.node.engine.state.SessionTable;
-import dev.balsa.node.engine.state.SlotStates;
-import dev.balsa.node.engine.state.SourcePosition;
-import dev.balsa.node.engine.state.TransactionTable;
-import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.SlotTable;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -48,15 +42,10 @@ public final class Keyspace implements AutoCloseable {
     private final LargeValues large;
     private final FieldExpiry fields;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
-    private final WatchMarks marks = new WatchMarks();
-    private final Waiters waiters = new Waiters();
-    private final Waiters readers = new Waiters();
-    private ClusterMetadata cluster = ClusterMetadata.NONE;
-    private final Scripts scripts = new Scripts();
-    private final SlotStates slots = new SlotStates();
-    private final SessionTable sessions = new SessionTable();
-    private final TransactionTable transactions = new TransactionTable();
-    private final SourcePosition source = new SourcePosition();
+    private final FunctionLibraries libraries = new FunctionLibraries();
+    private KeyObserver observer = KeyObserver.NONE;
+    private SlotFilter slots = SlotFilter.NONE;
+    private BooleanSupplier expirySuspended = () -> false;
     private final AccessClock accessClock = new AccessClock();
     private final Database[] databases;
     private KeyspaceListener listener = KeyspaceListener.NONE;
@@ -68,7 +57,6 @@ public final class Keyspace implements AutoCloseable {
     private long expiredUpToMillis; // keys whose deadline is not after this are dead
     private boolean sawDue;
     private boolean sawExpired;
-    private final LongCommand longCommand;
     private final HeldStrings strings;
     private int epoch = 1;
     private @Nullable SnapshotView view;
@@ -88,7 +76,6 @@ public final class Keyspace implements AutoCloseable {
     public Keyspace(int databases, long arenaMaxBytes, boolean checked) {
         slabs = new Slabs(arenaMaxBytes, checked);
         blobs = new Blobs(slabs.memory());
-        longCommand = new LongCommand(slabs);
         leaving = new LeavingBlobs(slabs);
         space = new ValueSpace(slabs, leaving);
         strings = new HeldStrings(slabs, leaving);
@@ -110,97 +97,44 @@ public final class Keyspace implements AutoCloseable {
 
     /** SWAPDB. */
     public void swap(int a, int b) {
-        if (!marks.isEmpty() && a != b) {
-            WatchMarks.Existing there = key -> databases[a].find(key, 0, key.length) != MISSING
-                    || databases[b].find(key, 0, key.length) != MISSING;
-            marks.changed(a, there);
-            marks.changed(b, there);
-        }
+        observer.swapping(a, b);
         noteEmptied();
         Database first = databases[a];
         databases[a] = databases[b];
         databases[b] = first;
         databases[a].index(a);
         databases[b].index(b);
-        for (int database : new int[] {a, b}) {
-            waiters.changed(database);
-            readers.changed(database);
-            transactions.remoteKeys().changed(database);
-        }
     }
 
-    /** Who waits for keys: part of the replicated state. */
-    public Waiters waiters() {
-        return waiters;
+    /**
+     * Connects the state that a replica keeps beside the keys.
+     *
+     * @param expirySuspended whether keys outlive their TTL, because a replication source deletes them
+     */
+    public void attach(KeyObserver observer, SlotFilter slots, BooleanSupplier expirySuspended) {
+        this.observer = observer;
+        this.slots = slots;
+        this.expirySuspended = expirySuspended;
     }
 
-    /** Reads of this replica that wait for entries of streams: no part of the state. */
-    public Waiters readers() {
-        return readers;
+    KeyObserver observer() {
+        return observer;
     }
 
-    /** A command has run: notes which keys have become ready for those who wait. */
-    public void markReadyKeys() {
-        waiters.markReady(this);
-        readers.markReady(this);
-    }
-
-    /** Whether it matters to somebody that a key changes. */
-    boolean isObserved() {
-        return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere();
-    }
-
-    /** A key changes: nobody who watches it may believe otherwise, and who waits for it is to be served. */
-    void changed(int database, byte[] key, int offset, int length) {
-        marks.changed(database, key, offset, length);
-        waiters.changed(database, key, offset, length);
-        readers.changed(database, key, offset, length);
-        transactions.remoteKeys().changed(database, key, offset, length);
-    }
-
-    /** As the other, for all keys of a database that is emptied now. */
+    /** The database is about to be emptied. */
     void emptied(int database) {
         noteEmptied();
-        marks.changed(database, key -> databases[database].find(key, 0, key.length) != MISSING);
-        waiters.changed(database);
-        readers.changed(database);
-        transactions.remoteKeys().changed(database);
+        observer.flushing(database);
     }
 
     private void noteEmptied() {
-        slots.emptied();
         if (changes != null) {
             changes.emptied();
         }
     }
 
-    /** Which keys are watched. */
-    public WatchMarks marks() {
-        return marks;
-    }
-
-    /** What is not about keys. FLUSHALL leaves it alone. */
-    public ClusterMetadata cluster() {
-        return cluster;
-    }
-
-    public void cluster(ClusterMetadata changed) {
-        cluster = changed;
-    }
-
-    /** Which slots the group has. */
-    public SlotStates slots() {
+    SlotFilter slots() {
         return slots;
-    }
-
-    /** Who numbers its writes, and what they were answered. */
-    public SessionTable sessions() {
-        return sessions;
-    }
-
-    /** What the group has lent, and what became of commands that have borrowed. */
-    public TransactionTable transactions() {
-        return transactions;
     }
 
     /** Removes at most {@code limit} keys of a slot that is not the group's; returns how many. */
@@ -208,26 +142,14 @@ public final class Keyspace implements AutoCloseable {
         return Database.removeKeys(databases, slot, limit);
     }
 
-    /** The server that the group follows, if any. FLUSHALL leaves it alone. */
-    public SourcePosition source() {
-        return source;
+    public FunctionLibraries libraries() {
+        return libraries;
     }
 
-    /** The long command that is on its way through the log. */
-    public LongCommand longCommand() {
-        return longCommand;
-    }
-
-    /** Scripts and functions. FLUSHALL leaves them alone. */
-    public Scripts scripts() {
-        return scripts;
-    }
-
-    /** Marks a key as watched by one more; returns the id of the mark ({@link WatchMarks}). */
-    public long watch(int database, byte[] key, int offset, int length) {
+    /** Returns the time at which the key or one of its fields expires next; 0 if none does. */
+    public long nextExpiryMillis(int database, byte[] key, int offset, int length) {
         int ref = databases[database].find(key, offset, length);
-        long due = ref == MISSING ? 0 : fields.nextChange(Slabs.offset(ref), large::get, logMillis);
-        return marks.watch(database, key, offset, length, due, logMillis);
+        return ref == MISSING ? 0 : fields.nextChange(Slabs.offset(ref), large::get, logMillis);
     }
 
     // -- time ---------------------------------------------------------------------------------------------------
@@ -241,7 +163,7 @@ public final class Keyspace implements AutoCloseable {
      *     that the caller can have the log's time moved on and run the read again
      */
     public void time(long logMillis, long nowMillis) {
-        this.logMillis = source.isFollowed() ? 0 : logMillis;
+        this.logMillis = expirySuspended.getAsBoolean() ? 0 : logMillis;
         this.nowMillis = nowMillis;
         expiredUpToMillis = nowMillis;
         sawDue = false;
@@ -434,7 +356,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Exact bytes of keys, values and tables. */
     public long usedBytes() {
-        long bytes = slabs.usedBytes() + space.heapBytes() + large.usedBytes() + scripts.bytes();
+        long bytes = slabs.usedBytes() + space.heapBytes() + large.usedBytes() + libraries.bytes();
         for (Database database : databases) {
             bytes += database.tableBytes();
         }
@@ -513,8 +435,8 @@ public final class Keyspace implements AutoCloseable {
         }
         epoch++;
         slabs.seal();
-        view = new SnapshotView(blobs, large.view(), limits, logMillis, databases);
-        view.shared(this);
+        view = new SnapshotView(blobs, large.view(), limits, logMillis, databases, libraries.byName(),
+                (BitSet) slots.left().clone());
         space.viewOpened();
         leaving.viewOpened();
         return view;
@@ -566,7 +488,7 @@ public final class Keyspace implements AutoCloseable {
         return strings;
     }
 
-    Slabs slabs() {
+    public Slabs slabs() {
         return slabs;
     }
 

@@ -127,8 +127,8 @@ public abstract sealed class References permits KeyPlaces {
             return;
         }
         keyspace.countChange();
-        if (keyspace.isObserved()) {
-            keyspace.changed(index, key, offset, length);
+        if (keyspace.observer().isActive()) {
+            keyspace.observer().changed(index, key, offset, length);
         }
         KeyChanges changes = keyspace.changes();
         if (changes != null) {
@@ -147,7 +147,7 @@ public abstract sealed class References permits KeyPlaces {
 
     /** As the other, of a live key. */
     void changed(int ref) {
-        if (keyspace.isObserved() || keyspace.changes() != null) {
+        if (keyspace.observer().isActive() || keyspace.changes() != null) {
             byte[] name = blobs.key(at(ref));
             changed(name, 0, name.length);
         }

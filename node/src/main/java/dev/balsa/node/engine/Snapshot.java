@@ -1,10 +1,7 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.node.engine.state.Scripts;
-import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.EncodingLimits;
+import java.util.SortedMap;
 
 /**
  * A view of a keyspace at one moment. Read by one background thread while the engine thread goes on; closed when done.
@@ -16,35 +13,8 @@ public interface Snapshot extends AutoCloseable {
     /** Up to which size values stay packed. */
     EncodingLimits limits();
 
-    /** The keys watched at that moment, for {@link WatchMarks#restore}; empty if none ever was. */
-    byte[] marks();
-
-    /** Who waited at that moment, for {@link Waiters#restore}; empty if nobody ever did. */
-    byte[] waiters();
-
-    /** Whether nobody waited. */
-    boolean hasNoWaiters();
-
-    /** What is not about keys, at that moment. */
-    ClusterMetadata cluster();
-
-    /** How far another server was followed at that moment; empty: none was. */
-    byte[] source();
-
-    /** Which slots the group had; empty: none has ever moved. */
-    byte[] slots();
-
-    /** Who had numbered its writes, and what they were answered; empty: nobody. */
-    byte[] sessions();
-
-    /** What was lent to commands in other groups, and what became of those here; empty: there was never any. */
-    byte[] transactions();
-
-    /** Scripts and functions at that moment. */
-    Scripts.View scripts();
-
-    /** What had arrived of a long command at that moment. */
-    LongCommand.View longCommand();
+    /** The source code of each function library, by name. */
+    SortedMap<String, byte[]> libraries();
 
     /** Number of databases. */
     int databases();

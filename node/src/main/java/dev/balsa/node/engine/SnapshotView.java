@@ -1,15 +1,13 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.ListedKeys;
 import dev.balsa.node.engine.value.SlotTable;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -47,25 +45,18 @@ final class SnapshotView implements Snapshot {
     private final SlotTable.@Nullable Roots[] roots;
     private final long[] sizes;
     private final long[] sizesWithExpiry;
+    private final SortedMap<String, byte[]> libraries;
+    private final BitSet leftOut;
     private volatile int listed;
     private volatile int passed;
     private volatile boolean closed;
     private volatile boolean abandoned;
     private boolean used;
-    private byte[] marks = {};
-    private byte[] waiters = {};
-    private boolean hasNoWaiters = true;
-    private ClusterMetadata cluster = ClusterMetadata.NONE;
-    private byte[] source = {};
-    private byte[] slots = {};
-    private byte[] sessions = {};
-    private byte[] transactions = {};
-    private BitSet leftOut = new BitSet();
-    private Scripts.View scripts = new Scripts().view();
-    private LongCommand.View longCommand = LongCommand.View.NONE;
 
-    SnapshotView(
-            Blobs blobs, LargeValues.View large, EncodingLimits limits, long logMillis, Database[] databases) {
+    SnapshotView(Blobs blobs, LargeValues.View large, EncodingLimits limits, long logMillis, Database[] databases,
+            SortedMap<String, byte[]> libraries, BitSet leftOut) {
+        this.libraries = libraries;
+        this.leftOut = leftOut;
         this.limits = limits;
         this.blobs = blobs;
         this.large = large;
@@ -109,71 +100,9 @@ final class SnapshotView implements Snapshot {
         return limits;
     }
 
-    /** Notes what is there beside keys. */
-    void shared(Keyspace of) {
-        marks = of.marks().toBytes();
-        waiters = of.waiters().toBytes();
-        hasNoWaiters = of.waiters().isEmpty();
-        cluster = of.cluster();
-        source = of.source().toBytes();
-        sessions = of.sessions().toBytes();
-        transactions = of.transactions().toBytes();
-        scripts = of.scripts().view();
-        longCommand = of.longCommand().view();
-        if (of.slots().version() != 0) {
-            slots = of.slots().toBytes();
-            leftOut = (BitSet) of.slots().left().clone();
-        }
-    }
-
     @Override
-    public byte[] slots() {
-        return slots;
-    }
-
-    @Override
-    public byte[] sessions() {
-        return sessions;
-    }
-
-    @Override
-    public byte[] transactions() {
-        return transactions;
-    }
-
-    @Override
-    public ClusterMetadata cluster() {
-        return cluster;
-    }
-
-    @Override
-    public byte[] source() {
-        return source;
-    }
-
-    @Override
-    public Scripts.View scripts() {
-        return scripts;
-    }
-
-    @Override
-    public LongCommand.View longCommand() {
-        return longCommand;
-    }
-
-    @Override
-    public byte[] marks() {
-        return marks;
-    }
-
-    @Override
-    public byte[] waiters() {
-        return waiters;
-    }
-
-    @Override
-    public boolean hasNoWaiters() {
-        return hasNoWaiters;
+    public SortedMap<String, byte[]> libraries() {
+        return libraries;
     }
 
     @Override

@@ -8,7 +8,7 @@ import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Rewrite;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.RemoteKeys;
+import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
@@ -140,7 +140,7 @@ public final class Effects implements ChangeRecorder {
 
     /** No other server has keys on loan: each group tells what is left under its own. */
     private void runCrossGroup(Command command, Call call) throws IOException {
-        Set<RemoteKeys.Place> changed = call.keyspace().transactions().remoteKeys().changed();
+        Set<RemoteKeys.Place> changed = call.state().transactions().remoteKeys().changed();
         changed.clear(); // A step that comes too late changes nothing.
         lent = true;
         out.beginWhole();

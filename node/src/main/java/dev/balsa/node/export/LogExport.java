@@ -1,24 +1,20 @@
 package dev.balsa.node.export;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.apply.EntryApplier;
+import dev.balsa.node.command.apply.OutcomeSink;
+import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.call.Call;
-import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommandParts;
-import dev.balsa.node.command.call.CommandSlots;
-import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.ReadyKeys;
-import dev.balsa.node.command.call.SessionTracker;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.KeyspaceListener;
-import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.replica.ScriptVerdicts;
-import dev.balsa.node.replica.SeedSequence;
-import dev.balsa.node.replica.SharedSettings;
 import dev.balsa.node.replica.SnapshotFiles;
-import dev.balsa.node.replica.UserRights;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.log.EntryFormatException;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
@@ -48,17 +44,12 @@ public final class LogExport {
 
     private final ScriptVerdicts verdicts;
 
-    private long seed;
+    private final ReplicaState state;
     private final Keyspace keyspace;
+    private final OutcomeSink sink = new DatabaseCheck();
+    private EntryApplier applier;
     private final AofOutput out;
-    private final EntryReader entry = new EntryReader();
-    private final Args args = new Args();
-    private final RespWriter reply = new RespWriter(4096);
     private final Scripting scripting;
-    private final Call call;
-    private final SessionTracker numbered;
-    private final ReadyKeys ready;
-    private long logMillis;
     private long snapshotIndex;
     private long lastIndex;
     private long entries;
@@ -70,17 +61,21 @@ public final class LogExport {
     /** Slots have moved: what came from another group, or went there, is no command of a client. */
     private boolean onlyTheEnd;
 
-    private LogExport(ScriptVerdicts verdicts, Keyspace keyspace, AofOutput out) {
+    private LogExport(ScriptVerdicts verdicts, ReplicaState state, AofOutput out) {
         this.verdicts = verdicts;
-        this.keyspace = keyspace;
+        this.state = state;
+        this.keyspace = state.keyspace();
         this.out = out;
         effects = new Effects(out);
         scripting = new Scripting(Commands.TABLE, new Surroundings());
         scripting.recorder(effects);
-        call = new Call(keyspace, args, reply, scripting);
         keyspace.listener(new Removals());
-        numbered = new SessionTracker(keyspace, new DiscardingListener());
-        ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, call.context());
+        applier = applierAt(0);
+    }
+
+    private EntryApplier applierAt(long logMillis) {
+        Call call = new Call(state, new Args(), new RespWriter(4096), scripting);
+        return new EntryApplier(call, scripting, logMillis, new DiscardingListener());
     }
 
     /**
@@ -116,9 +111,9 @@ public final class LogExport {
     public static Result write(Source source, Path file) throws IOException {
         Ahead ahead = ahead(source);
         try (SegmentLogReader log = SegmentLogReader.open(source.group().resolve("log"));
-                Keyspace keyspace = new Keyspace(source.databases(), ARENA_BYTES);
+                ReplicaState state = new ReplicaState(source.databases(), ARENA_BYTES);
                 AofOutput out = new AofOutput(file)) {
-            LogExport export = new LogExport(ahead.verdicts, keyspace, out);
+            LogExport export = new LogExport(ahead.verdicts, state, out);
             export.onlyTheEnd = ahead.slotsMoved;
             export.begin(source, log.firstIndex());
             export.muteIfSlotsMoved();
@@ -157,8 +152,9 @@ public final class LogExport {
 
     private void load(SavedSnapshot snapshot) throws IOException {
         Path rdb = snapshot.directory().resolve(SnapshotFiles.FILE);
-        logMillis = SnapshotFiles.load(snapshot.directory(), keyspace);
-        onlyTheEnd |= keyspace.slots().version() != 0;
+        long logMillis = SnapshotFiles.load(snapshot.directory(), state);
+        applier = applierAt(logMillis);
+        onlyTheEnd |= state.slots().version() != 0;
         if (!onlyTheEnd && RdbReader.namesItsVersion(rdb)) {
             out.preamble(rdb);
         } else if (!onlyTheEnd) {
@@ -167,7 +163,8 @@ public final class LogExport {
         snapshotIndex = snapshot.lastIndex();
         lastIndex = snapshotIndex;
         members = snapshot.members();
-        moveTime(logMillis);
+        keyspace.time(logMillis, logMillis);
+        effects.deaths(keyspace);
     }
 
     private void muteIfSlotsMoved() {
@@ -180,8 +177,8 @@ public final class LogExport {
     /** Where slots have moved, the file has what was there in the end, and none of what was still on its way. */
     private void writeEnd() throws IOException {
         if (onlyTheEnd) {
-            keyspace.slots().emptied();
-            out.preamble(keyspace, logMillis);
+            state.slots().emptied();
+            out.preamble(keyspace, applier.logMillis());
         }
     }
 
@@ -210,45 +207,21 @@ public final class LogExport {
         }
     }
 
-    private void commands(byte[] payload, long term) throws IOException {
-        entry.wrap(payload, 0, payload.length);
-        moveTime(entry.leaderMillis());
-        scripting.beginEntry(entry, keyspace.scripts());
-        keyspace.longCommand().beginEntry(term);
-        ready.beginEntry(term);
-        for (int k = 0; entry.next(args); k++) {
-            if (entry.hasParts() && !CommandParts.take(keyspace.longCommand(), args)) {
-                continue;
-            }
-            if (!numbered.begins(entry)
-                    || CommandSlots.barred(Commands.TABLE, args, keyspace, entry.slotsVersion()) != CommandSlots.HERE) {
-                continue;
-            }
-            seed = SeedSequence.ofCommand(entry.seed(), k);
-            if (entry.database() >= keyspace.databases()) {
-                throw new IOException("a command in database " + entry.database() + ", but only "
-                        + keyspace.databases() + " databases are there: say how many the node has with --databases");
-            }
-            Command command = scripting.commands().find(args);
-            if (command != null && SharedSettings.isOne(command.spec())) {
-                // How values are packed is no redis-server's business, but what is picked by chance depends on it.
-                SharedSettings.apply(args, keyspace);
-            } else if (command != null && command.spec().isWrite() && command.spec().accepts(args.count())) {
-                run(command, entry.database(), entry.waits());
-                ready.serve(seed);
-            }
-        }
+    private void commands(byte[] payload, long term) {
+        applier.begin(term, ByteBuffer.wrap(payload));
+        effects.deaths(keyspace);
+        applier.apply(sink);
         keyspace.reclaim(SLICE);
     }
 
-    private void run(Command command, int database, boolean mayWait) {
-        reply.reset();
-        call.next(database, seed);
-        Execution.run(command, mayWait ? call.mayWait() : call);
-        Waiters.@Nullable BlockRequest wish = call.blockRequest();
-        if (wish != null) {
-            keyspace.waiters().forgetTouched();
-            numbered.waits(keyspace.waiters().add(database, wish));
+    /** The log does not record the number of databases, so the one that the user gave may be too low. */
+    private final class DatabaseCheck implements OutcomeSink {
+        @Override
+        public void executing(Call call, int database) {
+            if (database >= keyspace.databases()) {
+                throw new UncheckedIOException(new IOException("a command in database " + database + ", but only "
+                        + keyspace.databases() + " databases are there: say how many the node has with --databases"));
+            }
         }
     }
 
@@ -318,12 +291,6 @@ public final class LogExport {
 
         @Override
         public void ended(Waiters.Waiter waiter, Waiters.End how, RespWriter answer) {}
-    }
-
-    private void moveTime(long leaderMillis) {
-        logMillis = Math.max(logMillis, leaderMillis);
-        keyspace.time(logMillis, logMillis);
-        effects.deaths(keyspace);
     }
 
     /** Nobody's command removed these. */

@@ -3,8 +3,8 @@ package dev.balsa.node.export;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replica.SnapshotFiles;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeyPositions;
 import dev.balsa.proto.log.EntryReader;
@@ -71,11 +71,11 @@ public final class SlotsUsed {
     }
 
     private void inSnapshot(Path directory) throws IOException {
-        try (Keyspace keyspace = new Keyspace(databases, ARENA_BYTES)) {
-            SnapshotFiles.load(directory, keyspace);
+        try (ReplicaState state = new ReplicaState(databases, ARENA_BYTES)) {
+            SnapshotFiles.load(directory, state);
             for (int database = 0; database < databases; database++) {
                 for (int slot = 0; slot < Slots.COUNT; slot++) {
-                    if (keyspace.database(database).sizeOfSlot(slot) > 0) {
+                    if (state.keyspace().database(database).sizeOfSlot(slot) > 0) {
                         slots.set(slot);
                     }
                 }

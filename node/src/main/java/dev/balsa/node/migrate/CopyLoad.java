@@ -87,7 +87,7 @@ final class CopyLoad implements AutoCloseable {
     private void take(Snapshot view, Spread spread) throws IOException {
         if (!functionsAreThere) {
             functionsAreThere = true;
-            for (byte[] code : view.scripts().libraries().values()) {
+            for (byte[] code : view.libraries().values()) {
                 spread.addToAll(++place, 0, word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
             }
         }

@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ final class CrossGroupRewrite implements AutoCloseable {
     private static final long ARENA_BYTES = 32L << 30;
     private static final int RECLAIMED = 1 << 16;
 
-    private final Keyspace keyspace = new Keyspace(1, ARENA_BYTES);
+    private final ReplicaState state = new ReplicaState(1, ARENA_BYTES);
 
     /**
      * A key before the command.
@@ -43,17 +44,17 @@ final class CrossGroupRewrite implements AutoCloseable {
      */
     List<Change> run(int database, Args command, List<Value> before, boolean done) {
         Args words = effective(command);
-        keyspace.clear();
-        while (keyspace.reclaim(RECLAIMED)) {
+        state.keyspace().clear();
+        while (state.keyspace().reclaim(RECLAIMED)) {
             // Gives back what the last command needed.
         }
-        keyspace.timeOfLoading(System.currentTimeMillis());
+        state.keyspace().timeOfLoading(System.currentTimeMillis());
         for (Value value : before) {
             if (value.payload().length > 0) {
-                var _ = run(keyspace, Args.of(restore(value.key(), value.payload())));
+                var _ = run(state, Args.of(restore(value.key(), value.payload())));
             }
         }
-        String problem = run(keyspace, words);
+        String problem = run(state, words);
         if (!problem.isEmpty() && !done) {
             throw new UserError("the source's command '" + command.text(0) + "' cannot be run here: " + problem);
         }
@@ -91,19 +92,19 @@ final class CrossGroupRewrite implements AutoCloseable {
     }
 
     /** Returns its error, or nothing. */
-    static String run(Keyspace keyspace, Args words) {
+    static String run(ReplicaState state, Args words) {
         Command command = Commands.TABLE.find(words);
         if (command == null) {
             return "it is not known";
         }
         RespWriter reply = new RespWriter(256);
-        command.run(Commands.call(keyspace, words, reply));
+        command.run(Commands.call(state, words, reply));
         return reply.length() == 0 || reply.array()[0] != '-' ? ""
                 : new String(reply.array(), 1, reply.length() - 1, StandardCharsets.ISO_8859_1).strip();
     }
 
     private byte[][] now(byte[] key) {
-        Database database = keyspace.database(0);
+        Database database = state.keyspace().database(0);
         int ref = database.find(key, 0, key.length);
         return ref == Keyspace.MISSING ? new byte[0][] : new byte[][] {
             DumpPayload.dump(database, ref), MigrationTarget.word(Long.toString(database.expireAtMillis(ref)))};
@@ -111,6 +112,6 @@ final class CrossGroupRewrite implements AutoCloseable {
 
     @Override
     public void close() {
-        keyspace.close();
+        state.close();
     }
 }

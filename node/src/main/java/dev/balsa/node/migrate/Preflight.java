@@ -5,8 +5,8 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.ClusterVersion;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class Preflight {
      */
     public void run(boolean byScan, boolean allKeys) throws IOException {
         try (SourceMasters masters = new SourceMasters(source, access);
-                Keyspace scratch = new Keyspace(1, SCRATCH_BYTES)) {
+                ReplicaState scratch = new ReplicaState(1, SCRATCH_BYTES)) {
             List<SourceMaster> all = masters.ask();
             checkVersion(masters.server());
             for (SourceMaster master : all) {
@@ -97,7 +97,7 @@ public final class Preflight {
         return !(client.receive() instanceof RespReply.Error(String line) && !line.startsWith("MOVED")) && allowed;
     }
 
-    private void checkData(SourceAddress master, RespClient client, Keyspace scratch, long keysMax, boolean byScan)
+    private void checkData(SourceAddress master, RespClient client, ReplicaState scratch, long keysMax, boolean byScan)
             throws IOException {
         for (int database : KeyScan.sizes(master, client).keySet()) {
             CopyLoad.requireDatabase(database, target.databases());
@@ -127,11 +127,11 @@ public final class Preflight {
         });
     }
 
-    private void checkValue(byte[] key, String type, List<RespReply> dump, Keyspace scratch) {
+    private void checkValue(byte[] key, String type, List<RespReply> dump, ReplicaState scratch) {
         if (!(dump.getFirst() instanceof RespReply.Bulk(byte[] payload))) {
             return;
         }
-        if (DumpPayload.restore(payload, 0, payload.length, scratch.database(0), SCRATCH_KEY, 0)
+        if (DumpPayload.restore(payload, 0, payload.length, scratch.keyspace().database(0), SCRATCH_KEY, 0)
                 != DumpPayload.Restored.DONE) {
             throw new UserError("the key '" + KeyDigest.shown(key) + "' has the type "
                     + (type.isEmpty() ? "" + payload[0] : type)
@@ -140,13 +140,13 @@ public final class Preflight {
         if (!type.isEmpty()) {
             types.add(type);
         }
-        scratch.clear();
-        while (scratch.reclaim(Integer.MAX_VALUE)) {
+        scratch.keyspace().clear();
+        while (scratch.keyspace().reclaim(Integer.MAX_VALUE)) {
             // Frees the sample.
         }
     }
 
-    private static void checkFunctions(byte[] payload, Keyspace scratch) {
+    private static void checkFunctions(byte[] payload, ReplicaState scratch) {
         if (payload.length > 0) {
             String error = CrossGroupRewrite.run(scratch,
                     Args.of(MigrationTarget.word("FUNCTION"), MigrationTarget.word("RESTORE"), payload,

@@ -75,7 +75,7 @@ public final class AdminBackend implements Backend {
         try {
             if (row != null && command != null && command.spec().accepts(args.count())) {
                 row.body().run(call);
-            } else if (command != null && !command.rejectIfNotOwned() && args.count() == 2 && args.is(1, "HELP")) {
+            } else if (command != null && !command.isServedElsewhere() && args.count() == 2 && args.is(1, "HELP")) {
                 // Of containers whose other subcommands have keys: their HELP has none, so it comes here.
                 Commands.TABLE.help(name, call.reply());
             } else {

@@ -1,10 +1,13 @@
 package dev.balsa.node.psync;
 
+import dev.balsa.node.engine.rdb.AuxFields;
 import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.Pace;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.SourcePosition;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,8 +68,8 @@ final class FullCopy {
                 try (HostedGroup.View view = left.remove()) {
                     FileChannel file = open(place);
                     files.add(file);
-                    RdbWriter.write(view.data(), file, RdbSaveOptions
-                            .plain(System.currentTimeMillis() / 1000, view.usedBytes()).withFields(sources)
+                    RdbWriter.write(view.state().data(), file, RdbSaveOptions
+                            .plain(System.currentTimeMillis() / 1000, view.usedBytes()).withFields(AuxFields.of(sources))
                             .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
                             .withProgress(new Pace(file, place.bytesPerSecondMax())));
                     file.position(0);
@@ -76,7 +79,8 @@ final class FullCopy {
                 FileChannel whole = open(place);
                 TreeMap<Integer, FileChannel> parts = new TreeMap<>();
                 files.forEach(file -> parts.put(parts.size(), file));
-                RdbMerge.write(parts, sources, whole, new Pace(whole, place.bytesPerSecondMax()));
+                RdbMerge.write(parts, SlotStates.OWNERSHIP, sources, whole,
+                        new Pace(whole, place.bytesPerSecondMax()));
                 files.add(whole);
             }
             return new FullCopy(files.removeLast(), changes, readers.size());
@@ -90,8 +94,9 @@ final class FullCopy {
 
     /** Where the groups stand in what they follow, if they do: whoever has a copy of the source, too, can compare. */
     private static SequencedMap<String, byte[]> sources(List<HostedGroup.View> views) {
-        String all = views.stream().filter(view -> view.data().source().length > 0)
-                .map(view -> view.group() + " " + new String(view.data().source(), StandardCharsets.US_ASCII))
+        String all = views.stream().filter(view -> view.state().section(SourcePosition.FIELD).length > 0)
+                .map(view -> view.group() + " "
+                        + new String(view.state().section(SourcePosition.FIELD), StandardCharsets.US_ASCII))
                 .collect(Collectors.joining(","));
         LinkedHashMap<String, byte[]> fields = new LinkedHashMap<>();
         if (!all.isEmpty()) {

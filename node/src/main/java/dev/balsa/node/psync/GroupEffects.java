@@ -4,14 +4,14 @@ import dev.balsa.node.aof.SlotsArrived;
 import dev.balsa.node.aof.SlotsEmptied;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SharedMap;
-import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.ApplyListeners;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespWriter;
@@ -75,7 +75,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
     void joinStream() {
         group.slots().loop().execute(() -> {
             attach();
-            SlotStates states = group.slots().keyspace().slots();
+            SlotStates states = group.slots().state().slots();
             if (hasSlots || states.lastFenced() > 0) {
                 stream.restart("a group with data was added to this node");
             }
@@ -90,7 +90,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** Starts from the group's current state, whose migrations are over as far as the stream is concerned. */
     private void noteFence() {
-        SlotStates states = group.slots().keyspace().slots();
+        SlotStates states = group.slots().state().slots();
         noteSlots(states);
         send(new OwnershipTransfer(id(), states.lastFenced(), Map.of()));
         forgetDatabase();
@@ -111,7 +111,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** Whether a command without keys affects the whole data set. */
     private boolean isAlone() {
-        return onlyGroup.getAsBoolean() && group.slots().keyspace().slots().holdsAll();
+        return onlyGroup.getAsBoolean() && group.slots().state().slots().holdsAll();
     }
 
     /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
@@ -175,7 +175,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     @Override
     public void run(Command command, Call call) {
-        noteOwnershipTransfer(call.keyspace());
+        noteOwnershipTransfer(call.state());
         String name = command.spec().name();
         if (!name.equals("flushall") && !name.equals("flushdb") || isAlone()) {
             effects.run(command, call);
@@ -196,7 +196,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
     }
 
     private List<SlotRange> slots() {
-        SlotStates now = group.slots().keyspace().slots();
+        SlotStates now = group.slots().state().slots();
         return now.version() == 0 ? group.spec().slots() : ClusterMap.ranges(now.held());
     }
 
@@ -216,19 +216,19 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** The target may serve such a key already, and may have extended its TTL: see {@link SlotsArrived}. */
     private boolean isLeaving(byte[] key) {
-        return group.slots().keyspace().slots().isLeaving(Slots.slot(key, 0, key.length));
+        return group.slots().state().slots().isLeaving(Slots.slot(key, 0, key.length));
     }
 
     @Override
-    public void entryEnds(Keyspace keyspace) {
-        noteOwnershipTransfer(keyspace);
-        effects.deaths(keyspace);
+    public void entryEnds(ReplicaState state) {
+        noteOwnershipTransfer(state);
+        effects.deaths(state.keyspace());
         send(ownershipTransfer);
     }
 
     /** Comes before the next effect, so that no write to a slot precedes the marker of its arrival. */
-    private void noteOwnershipTransfer(Keyspace keyspace) {
-        SlotStates states = keyspace.slots();
+    private void noteOwnershipTransfer(ReplicaState state) {
+        SlotStates states = state.slots();
         if (states.version() == slotsVersion) {
             return;
         }
@@ -242,7 +242,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
         arrived.andNot(served);
         noteSlots(states);
         if (!arrived.isEmpty()) {
-            marker(new SlotsArrived(keyspace.logMillis(), ClusterMap.ranges(arrived)).text());
+            marker(new SlotsArrived(state.keyspace().logMillis(), ClusterMap.ranges(arrived)).text());
             redisCut = "slots have moved to another group";
         }
     }

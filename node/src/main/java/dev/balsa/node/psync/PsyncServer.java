@@ -3,10 +3,10 @@ package dev.balsa.node.psync;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.UserFile;
@@ -449,7 +449,7 @@ public final class PsyncServer {
             TreeMap<Integer, byte[]> slots = new TreeMap<>();
             for (GroupEffects group : effects) {
                 views.add(group.view().join());
-                slots.put(group.id(), views.getLast().data().slots());
+                slots.put(group.id(), views.getLast().state().section(SlotStates.FIELD));
             }
             // Else a key that moves would be in two of them, or in none.
             good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;

@@ -1,7 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.ChangeRecorder;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import java.util.List;
 
 /** Follows from outside everything that a replica does to its data. Called on the group's loop. */
@@ -13,7 +13,7 @@ public interface ApplyListener extends ChangeRecorder {
     default void fieldsExpired(int database, byte[] key, List<byte[]> fields) {}
 
     /** All of an entry was applied. */
-    void entryEnds(Keyspace keyspace);
+    void entryEnds(ReplicaState state);
 
     /** The state has become that of a snapshot. */
     void replaced();

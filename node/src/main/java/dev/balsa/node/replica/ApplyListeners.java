@@ -2,7 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,7 +43,7 @@ public final class ApplyListeners {
         public void run(Command command, Call call) {
             first.run(new Command(command.spec(), command.word(), inner -> second.run(command, inner),
                     command.subcommands(), command.refusal(), command.events(), command.export(),
-                    command.runsScript(), command.needsLevel3()), call);
+                    command.runsScript(), command.requires()), call);
         }
 
         @Override
@@ -59,9 +59,9 @@ public final class ApplyListeners {
         }
 
         @Override
-        public void entryEnds(Keyspace keyspace) {
-            first.entryEnds(keyspace);
-            second.entryEnds(keyspace);
+        public void entryEnds(ReplicaState state) {
+            first.entryEnds(state);
+            second.entryEnds(state);
         }
 
         @Override

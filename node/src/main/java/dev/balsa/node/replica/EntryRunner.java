@@ -1,22 +1,18 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.apply.EntryApplier;
+import dev.balsa.node.command.apply.OutcomeSink;
 import dev.balsa.node.command.call.Call;
-import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommandParts;
-import dev.balsa.node.command.call.CommandSlots;
-import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.ReadyKeys;
-import dev.balsa.node.command.call.SessionTracker;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.memory.OutOfSpaceException;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
@@ -30,8 +26,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs commands against a keyspace: those of committed entries, on every replica alike, and reads. The leader decodes
- * the entry's bytes like everybody else, so what it answers is what all replicas did. Owned by the group's loop.
+ * Connects a replica's state to its clients: it drives the {@link EntryApplier}, executes reads, answers requests, and
+ * keeps the statistics. The leader decodes its own entries like every follower, so a reply describes what all replicas
+ * did. The group's event loop owns the runner.
  */
 public final class EntryRunner {
     /** A reply that nobody reads needs no memory: it may be that of a transaction, and longer than there is heap. */
@@ -43,24 +40,25 @@ public final class EntryRunner {
     private final LongSupplier nanos;
     private final LongReplies longReplies;
     final GroupTimes times = new GroupTimes();
-    private final EntryReader entry = new EntryReader();
     private final Args args = new Args();
     private final RespWriter reply = new RespWriter(16 * 1024);
     private final WaitingRequests waitingRequests = new WaitingRequests(this::answered);
     private final WaitingRequests waitingReads = new WaitingRequests(this::answered);
-    private SessionTracker numbered;
     private final ScriptReach reach;
     private final Scripting scripting;
+    private final FollowerSink followerSink = new FollowerSink();
+    private final LeaderSink leaderSink = new LeaderSink();
+    private ReplicaState state;
     private Keyspace keyspace;
+    private EntryApplier applier;
     private Call call;
-    private ReadyKeys ready;
     private ReadyKeys readyForReads;
     /** For arguments of others, which are nearly always the same object: those the front decodes into. */
     private @Nullable Call guest;
     private Consumer<Request> onWaiting = request -> {};
-    private long logMillis;
     private long appliedIndex;
-    private long appliedWrites;
+    /** The writes that were applied to earlier states. */
+    private long earlierWrites;
     private final Removals removals = new Removals();
     private @Nullable ApplyListener applyListener;
     private KeyChanges.@Nullable Listener follower;
@@ -72,25 +70,25 @@ public final class EntryRunner {
     private boolean answers;
 
     /** For a group that has all slots. */
-    public EntryRunner(Keyspace keyspace, LongReplies longReplies, CommandObserver observer, LongSupplier nanos) {
-        this(keyspace, longReplies, observer, nanos, new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1))));
+    public EntryRunner(ReplicaState state, LongReplies longReplies, CommandObserver observer, LongSupplier nanos) {
+        this(state, longReplies, observer, nanos, new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1))));
     }
 
     /**
      * @param longReplies finishes replies that are too long for one turn
      * @param nanos a running clock, only for measuring
      */
-    EntryRunner(Keyspace keyspace, LongReplies longReplies, CommandObserver observer, LongSupplier nanos,
+    EntryRunner(ReplicaState state, LongReplies longReplies, CommandObserver observer, LongSupplier nanos,
             ScriptReach reach) {
         this.longReplies = longReplies;
-        this.keyspace = keyspace;
+        this.state = state;
+        this.keyspace = state.keyspace();
         this.reach = reach;
-        reach.slots(keyspace.slots());
+        reach.slots(state.slots());
         this.scripting = new Scripting(Commands.TABLE, reach);
-        this.call = new Call(keyspace, args, reply, scripting);
-        this.numbered = new SessionTracker(keyspace, waitingRequests);
-        this.ready = new ReadyKeys(keyspace, keyspace.waiters(), numbered, scripting);
-        this.readyForReads = new ReadyKeys(keyspace, keyspace.readers(), waitingReads, scripting);
+        this.call = new Call(state, args, reply, scripting);
+        this.applier = new EntryApplier(call, scripting, 0, waitingRequests);
+        this.readyForReads = new ReadyKeys(state, state.readers(), waitingReads, scripting);
         this.observer = observer;
         this.nanos = nanos;
         keyspace.listener(removals);
@@ -143,7 +141,11 @@ public final class EntryRunner {
 
     /** How many functions there are. */
     long functions() {
-        return scripting.functionCount(keyspace.scripts());
+        return scripting.functionCount(state.scripts());
+    }
+
+    public ReplicaState state() {
+        return state;
     }
 
     public Keyspace keyspace() {
@@ -156,7 +158,7 @@ public final class EntryRunner {
 
     /** Time of the newest entry applied, milliseconds since 1970. */
     public long logMillis() {
-        return logMillis;
+        return applier.logMillis();
     }
 
     public long appliedIndex() {
@@ -165,7 +167,7 @@ public final class EntryRunner {
 
     /** Commands of entries that have changed something since the process began. */
     public long appliedWrites() {
-        return appliedWrites;
+        return earlierWrites + applier.writes();
     }
 
     /** What happened without a client's command. */
@@ -190,20 +192,20 @@ public final class EntryRunner {
     }
 
     /** Goes on with the state of a snapshot. What became of those who wait is in entries that are not applied. */
-    public void restore(Keyspace restored, long index, long time) {
+    public void restore(ReplicaState restored, long index, long time) {
         longReplies.finish();
-        keyspace = restored;
+        state = restored;
+        keyspace = restored.keyspace();
         call = new Call(restored, args, reply, scripting);
         guest = null;
         waitingRequests.giveUp("the state was replaced by that of a snapshot");
         waitingReads.giveUp("the state was replaced by that of a snapshot");
-        numbered = new SessionTracker(restored, waitingRequests);
-        ready = new ReadyKeys(restored, restored.waiters(), numbered, scripting);
+        earlierWrites += applier.writes();
+        applier = new EntryApplier(call, scripting, time, waitingRequests);
         readyForReads = new ReadyKeys(restored, restored.readers(), waitingReads, scripting);
         appliedIndex = index;
-        logMillis = time;
-        restored.time(time, time);
-        restored.listener(removals);
+        keyspace.time(time, time);
+        keyspace.listener(removals);
         reach.slots(restored.slots());
         restored.slots().publish();
         if (follower != null) {
@@ -214,23 +216,18 @@ public final class EntryRunner {
         }
     }
 
-    /** Takes up a committed entry: log time moves to its time. {@link #apply(long, Batch)} follows. */
+    /** Advances the log time to a committed entry. {@link #apply(long, Batch)} follows. */
     void beginEntry(long term, ByteBuffer data) {
-        entry.wrap(data);
-        logMillis = Math.max(logMillis, entry.leaderMillis());
-        keyspace.time(logMillis, logMillis);
-        scripting.beginEntry(entry, keyspace.scripts());
-        keyspace.longCommand().beginEntry(term);
-        ready.beginEntry(term);
+        applier.begin(term, data);
     }
 
     /** Applies the entry taken up, for the requests that wait for its replies, on the leader that proposed it. */
     void apply(long index, Batch batch) {
-        // Reads that ran ahead of the entry have selected the newest semantics.
-        scripting.beginEntry(entry, keyspace.scripts());
         boolean tracked = tracked();
         note(events.wanted(), tracked);
-        applyFor(batch);
+        reply.limit(READ_MAX_BYTES);
+        starts(0);
+        leaderSink.apply(batch);
         endOfEntry(tracked);
         appliedIndex = index;
     }
@@ -240,7 +237,10 @@ public final class EntryRunner {
         beginEntry(term, data);
         boolean tracked = tracked();
         note(false, tracked);
-        applyWithoutReplies();
+        reply.limit(UNREAD_MAX_BYTES);
+        reach.answers(null, true);
+        call.touches(true);
+        applier.apply(followerSink);
         endOfEntry(tracked);
         appliedIndex = index;
     }
@@ -252,11 +252,8 @@ public final class EntryRunner {
 
     private void endOfEntry(boolean tracked) {
         keyspace.changes(null);
-        if (entry.hasParts()) {
-            args.reset(new byte[0]); // a long command's bytes are not kept until the next one
-        }
         if (applyListener != null) {
-            applyListener.entryEnds(keyspace);
+            applyListener.entryEnds(state);
         }
         if (tracked) {
             // Ahead of the replies, which leave at the end of the turn.
@@ -274,102 +271,9 @@ public final class EntryRunner {
         }
     }
 
-    private void applyWithoutReplies() {
-        reply.limit(UNREAD_MAX_BYTES);
-        reach.answers(null, true);
-        call.touches(true);
-        for (int k = 0; entry.next(args); k++) {
-            boolean whole = !entry.hasParts() || CommandParts.take(keyspace.longCommand(), args);
-            if (!whole || !numbered.begins(entry)
-                    || CommandSlots.barred(Commands.TABLE, args, keyspace, entry.slotsVersion()) != CommandSlots.HERE) {
-                continue;
-            }
-            reply.protocol(numbered.protocol()).reset();
-            long seed = SeedSequence.ofCommand(entry.seed(), k);
-            run(call, entry.database(), seed, entry.waits(), false);
-            if (call.blockRequest() != null) {
-                var _ = keepWaiting(call);
-            } else {
-                numbered.ran(reply);
-            }
-            publishChanges(null);
-            serve(seed);
-        }
-    }
-
-    /** A command has run: those who wait for what it did are served. */
-    private void serve(long seed) {
-        boolean mayTake = !keyspace.waiters().isEmpty() || !keyspace.readers().isEmpty();
-        if (mayTake) {
-            starts(0);
-        }
-        long changes = keyspace.changeCount();
-        serve(ready, seed);
-        appliedWrites += keyspace.changeCount() != changes ? 1 : 0;
-        serve(readyForReads, seed);
-        publishChanges(null);
-        if (mayTake) {
-            starts(0);
-        }
-    }
-
-    private void serve(ReadyKeys those, long seed) {
-        try {
-            those.serve(seed);
-        } catch (OutOfSpaceException own) {
-            throw own;
-        } catch (RuntimeException bug) {
-            keyspace.listener().failed("of one who waits", bug);
-        }
-    }
-
-    /** The command waits from now on; returns its id. */
-    private long keepWaiting(Call on) {
-        Waiters waiters = keyspace.waiters();
-        waiters.forgetTouched();
-        long id = waiters.add(on.databaseIndex(), Objects.requireNonNull(on.blockRequest()));
-        numbered.waits(id);
-        return id;
-    }
-
-    private void applyFor(Batch batch) {
-        reply.limit(READ_MAX_BYTES);
-        starts(0);
-        int readAt = 0;
-        int command = 0;
-        for (int i = 0; i < batch.size(); i++) {
-            Request request = batch.request(i);
-            int database = request.database();
-            if (batch.isRead(i)) {
-                readAt = batch.readFrom(readAt, i, args);
-            } else if (entry.next(args)) {
-                database = entry.database();
-            } else {
-                throw new IllegalStateException("the entry has fewer commands than its batch");
-            }
-            boolean read = batch.isRead(i);
-            if (!read && entry.hasParts() && !CommandParts.take(keyspace.longCommand(), args)) {
-                command++;
-                request.notExecuted(new Request.Refusal.Busy("the leader changed meanwhile"), batch.asked(i, args));
-                continue;
-            }
-            int looked = read ? 0 : entry.slotsVersion();
-            if (Refusals.rejectIfNotOwned(request, args, batch.asked(i, args), keyspace, looked)
-                    || !numbered.begins(read ? null : entry) && Refusals.hasEnded(request, batch.asked(i, args))) {
-                command += read ? 0 : 1;
-                continue;
-            }
-            long seed = SeedSequence.ofCommand(entry.seed(), read ? command : command++);
-            runFor(request, database, seed, read, read && request.takesParts());
-            if (!read) {
-                serve(seed);
-            }
-        }
-    }
-
     /** Sets the time for reads: {@code nowMillis} is the leader's clock, on a follower the log time. */
     void beginReads(long nowMillis) {
-        keyspace.time(logMillis, Math.max(logMillis, nowMillis));
+        keyspace.time(logMillis(), Math.max(logMillis(), nowMillis));
     }
 
     /**
@@ -393,12 +297,12 @@ public final class EntryRunner {
 
     /** Whether a command that is no read by its name only reads now: FCALL of a function that says so. */
     boolean onlyReads(CommandSpec spec, Args words) {
-        if (!ScriptReach.runs(spec)) {
+        if (!EntryApplier.isScriptWrite(spec)) {
             return false;
         }
         int at = words.is(0, "BALSA") && words.is(1, "AS") ? 4 : 0;
         return words.count() > at + 1 && words.is(at, "FCALL")
-                && scripting.onlyReads(keyspace.scripts(), words.text(at + 1));
+                && scripting.onlyReads(state.scripts(), words.text(at + 1));
     }
 
     /** Where the next read is to be decoded into. */
@@ -415,7 +319,7 @@ public final class EntryRunner {
             request.notExecuted(new Request.Refusal.Busy("the function was loaded anew"), readArgs);
             return true;
         }
-        if (Refusals.rejectIfNotOwned(request, readArgs, readArgs, keyspace, 0)) {
+        if (Refusals.rejectIfNotOwned(request, readArgs, state)) {
             return true;
         }
         reply.reset();
@@ -427,14 +331,14 @@ public final class EntryRunner {
         note(answers && events.missesWanted(), false);
         long found = on.found();
         long missed = on.missed();
-        run(on, request.database(), seed, true, request.takesParts());
+        executeRead(request, on, seed);
         keyspace.changes(null);
-        if (keyspace.sawDue() && !keyspace.source().isFollowed()) {
+        if (keyspace.sawDue() && !state.source().isFollowed()) {
             discard(on.takeRest());
             return false;
         }
         if (on.blockRequest() != null) {
-            await(request, on);
+            awaitRead(request, on);
         } else {
             hits += on.found() - found;
             misses += on.missed() - missed;
@@ -450,25 +354,21 @@ public final class EntryRunner {
         onWaiting = listener;
     }
 
-    /** The request is answered later. */
-    private void await(Request request, Call on) {
+    private WaitingRequests.Waiting suspend(Request request, Call on) {
         long now = nanos.getAsLong();
         var waiting = new WaitingRequests.Waiting(request, on.args().keep(), now - startNanos);
         startNanos = now;
-        if (request.spec().isWrite()) {
-            waitingRequests.add(keepWaiting(on), waiting);
-        } else {
-            awaitRead(waiting, on);
-        }
-        onWaiting.accept(request);
+        return waiting;
     }
 
-    private void awaitRead(WaitingRequests.Waiting waiting, Call on) {
-        Waiters.BlockRequest wish = Objects.requireNonNull(on.blockRequest());
-        long deadline = wish.deadlineMillis() == 0 ? 0 : wish.deadlineMillis() - keyspace.nowMillis() + clockMillis();
+    private void awaitRead(Request request, Call on) {
+        WaitingRequests.Waiting waiting = suspend(request, on);
+        Waiters.BlockRequest asked = Objects.requireNonNull(on.blockRequest());
+        long deadline = asked.deadlineMillis() == 0 ? 0 : asked.deadlineMillis() - keyspace.nowMillis() + clockMillis();
         Waiters.BlockRequest here =
-                new Waiters.BlockRequest(wish.kind(), wish.group(), wish.keys(), deadline, wish.command());
-        waitingReads.add(keyspace.readers().add(on.databaseIndex(), here), waiting);
+                new Waiters.BlockRequest(asked.kind(), asked.group(), asked.keys(), deadline, asked.command());
+        waitingReads.add(state.readers().add(on.databaseIndex(), here), waiting);
+        onWaiting.accept(request);
     }
 
     /** As in Redis, a command that has waited took the time of its two attempts, and ran once. */
@@ -485,28 +385,28 @@ public final class EntryRunner {
 
     /** How many commands wait, those of clients elsewhere included. */
     int waiting() {
-        return keyspace.waiters().size() + keyspace.readers().size();
+        return state.waiters().size() + state.readers().size();
     }
 
     /** Ends a read that waits; false if it does not. */
     boolean endRead(Request request, Waiters.End how) {
         Long id = waitingReads.id(request);
-        boolean waits = id != null && keyspace.readers().end(id, how);
+        boolean waits = id != null && state.readers().end(id, how);
         readyForReads.replyToEnded();
         return waits;
     }
 
     /** Ends all reads that wait: this replica leads no longer. */
     void endReads() {
-        keyspace.readers().endAll(Waiters.End.TERM);
+        state.readers().endAll(Waiters.End.TERM);
         readyForReads.replyToEnded();
     }
 
     /** Ends the reads whose time is over; returns in how many milliseconds the next one's is, Long.MAX_VALUE = none. */
     long endDueReads() {
-        keyspace.readers().endDue(clockMillis());
+        state.readers().endDue(clockMillis());
         readyForReads.replyToEnded();
-        long next = keyspace.readers().nextDeadlineMillis();
+        long next = state.readers().nextDeadlineMillis();
         return next == Long.MAX_VALUE ? next : next - clockMillis();
     }
 
@@ -522,19 +422,9 @@ public final class EntryRunner {
         }
     }
 
-    private void runFor(Request request, int database, long seed, boolean read, boolean sliced) {
-        reply.reset();
-        reply.protocol(request.protocol());
-        reach.answers(request, !read);
-        call.touches(!request.leavesNoTrace());
-        run(call, database, seed, read || entry.waits(), sliced);
-        publishChanges(request);
-        if (call.blockRequest() != null) {
-            await(request, call);
-        } else {
-            numbered.ran(reply);
-            answer(request, call);
-        }
+    private void executeRead(Request request, Call on, long seed) {
+        on.next(request.database(), seed).sliced(request.takesParts());
+        applier.execute(on.mayWait());
     }
 
     private void ended(Request request, Args ran) {
@@ -571,29 +461,126 @@ public final class EntryRunner {
         }
         Call on = guest;
         if (on == null || on.args() != other) {
-            on = new Call(keyspace, other, reply, scripting);
+            on = new Call(state, other, reply, scripting);
             guest = on;
         }
         return on;
     }
 
-    private void run(Call on, int database, long seed, boolean mayWait, boolean sliced) {
-        on.next(database, seed).sliced(sliced);
-        if (mayWait) {
-            on.mayWait();
+    // -- outcomes of an entry's commands --------------------------------------------------------------------------
+
+    /** Discards replies. Key changes are still published, and blocked reads are still served. */
+    private class FollowerSink implements OutcomeSink {
+        private boolean hadWaiters;
+
+        @Override
+        public void executed(Call on) {
+            publishChanges(null);
+            beforeWaiters();
         }
-        Command command = scripting.commands().find(on.args());
-        if (command == null) {
-            reply.error("ERR unknown command '" + on.args().text(0) + "'");
-            return;
+
+        @Override
+        public void blocked(Call on, long waiter) {
+            publishChanges(null);
+            beforeWaiters();
         }
-        if (SharedSettings.tryApply(command.spec(), on) || Refusals.refusesForSource(command.spec(), on)) {
-            return;
+
+        /** Restarts the clock, so that the time of a waiter excludes that of the command which unblocks it. */
+        final void beforeWaiters() {
+            hadWaiters = !state.waiters().isEmpty() || !state.readers().isEmpty();
+            if (hadWaiters) {
+                starts(0);
+            }
         }
-        long changes = keyspace.changeCount();
-        Execution.run(command, on);
-        // What names no keys may have emptied databases, or loaded functions.
-        boolean writes = command.spec().isWrite() && command.spec().keySpecs().isEmpty();
-        appliedWrites += writes || keyspace.changeCount() != changes ? 1 : 0;
+
+        @Override
+        public final void unblocked(long seed) {
+            readyForReads.serve(seed);
+            publishChanges(null);
+            if (hadWaiters) {
+                starts(0);
+            }
+        }
+    }
+
+    /** Answers the requests of a batch, and runs the reads that stand between its writes. */
+    private final class LeaderSink extends FollowerSink {
+        private Batch batch = new Batch();
+        private int index;
+        private int readOffset;
+
+        void apply(Batch proposed) {
+            batch = proposed;
+            index = -1;
+            readOffset = 0;
+            applier.apply(this);
+            if (index != batch.size()) {
+                throw new IllegalStateException("the entry and its batch differ in their number of commands");
+            }
+        }
+
+        @Override
+        public void advance(long seed) {
+            for (index++; index < batch.size() && batch.isRead(index); index++) {
+                readOffset = batch.readFrom(readOffset, index, args);
+                read(batch.request(index), seed);
+            }
+        }
+
+        private void read(Request request, long seed) {
+            if (Refusals.rejectIfNotOwned(request, args, state)) {
+                return;
+            }
+            reply.reset();
+            prepare(request, false);
+            executeRead(request, call, seed);
+            publishChanges(request);
+            if (call.blockRequest() != null) {
+                awaitRead(request, call);
+            } else {
+                answer(request, call);
+            }
+        }
+
+        private void prepare(Request request, boolean logged) {
+            reply.protocol(request.protocol());
+            reach.answers(request, logged);
+            call.touches(!request.leavesNoTrace());
+        }
+
+        @Override
+        public void skipped(Skip why, Args words) {
+            batch.request(index).notExecuted(switch (why) {
+                case INCOMPLETE -> new Request.Refusal.Busy("the leader changed meanwhile");
+                case SESSION_ENDED -> new Request.Refusal.NotLeader("");
+            }, batch.asked(index, words));
+        }
+
+        @Override
+        public void slotUnavailable(int slot, Args words) {
+            Refusals.slotUnavailable(batch.request(index), batch.asked(index, words), state, slot);
+        }
+
+        @Override
+        public void executing(Call on, int database) {
+            prepare(batch.request(index), true);
+        }
+
+        @Override
+        public void executed(Call on) {
+            Request request = batch.request(index);
+            publishChanges(request);
+            answer(request, on);
+            beforeWaiters();
+        }
+
+        @Override
+        public void blocked(Call on, long waiter) {
+            Request request = batch.request(index);
+            publishChanges(request);
+            waitingRequests.add(waiter, suspend(request, on));
+            onWaiting.accept(request);
+            beforeWaiters();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.apply.EntryApplier;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
@@ -85,7 +86,7 @@ final class Eviction {
 
     /** The request, or, of a script that finds memory full, one that keeps it from what needs more. */
     Args allows(Request request, Args args) {
-        return ScriptReach.runs(request.spec()) && !tryEvict() ? ScriptReach.withoutMemory(args) : args;
+        return EntryApplier.isScriptWrite(request.spec()) && !tryEvict() ? ScriptReach.withoutMemory(args) : args;
     }
 
     /** Without a write to go ahead of: one has just filled memory, the limit was lowered, or much is left to evict. */

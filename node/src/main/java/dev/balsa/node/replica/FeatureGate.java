@@ -1,36 +1,38 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.command.call.Command;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which kinds of entries a leader may write. Members of an older version stop when they meet a new one, or pass over
- * it, so it is used once all have said that they can read it, and from then on for good: who does not answer has read
- * some before. A member whose level is held back says that it cannot. Owned by the group's loop.
+ * Decides which {@link Feature}s a leader may write to the log. A member of an older release would stop at such an
+ * entry or skip it, so a feature is allowed once all members have reported that they read it. A feature that the log
+ * has used stays allowed, even while a member is down. A member whose cluster level is not finalized reports the older
+ * format. The group's event loop owns the gate.
  */
 final class FeatureGate {
     private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The entries of the first version. */
-    private static final int FIRST = 1;
-
-    private static final List<String> LEVEL_3_COMMANDS =
-            Commands.TABLE.all().stream().filter(Command::needsLevel3).map(command -> command.spec().name()).toList();
+    /** The feature that each command requires, by the command's name. */
+    private static final Map<String, Feature> REQUIRED = Commands.TABLE.all().stream()
+            .flatMap(command -> Stream.concat(Stream.of(command), command.subcommands().stream()))
+            .filter(command -> command.requires() != null)
+            .collect(Collectors.toMap(command -> command.spec().name(),
+                    command -> Objects.requireNonNull(command.requires())));
     private static final long LEVEL_POLL_MILLIS = 200;
 
     private final EntryRunner runner;
     private final Executor executor;
     private final GroupEnvironment environment;
-    private boolean understood;
     private @Nullable HousekeepingTimer levelTimer;
     private int lowest;
     private boolean asking;
@@ -47,22 +49,22 @@ final class FeatureGate {
 
     /** Which entries this replica says that it can read. Any thread may ask. */
     int own() {
-        return !environment.unfinalizedReason().isEmpty() ? FIRST
-                : environment.allowsLevel3() ? EntryHeader.READS : EntryHeader.READS_LEVEL_3 - 1;
+        return !environment.unfinalizedReason().isEmpty() ? Feature.FIRST_FORMAT
+                : environment.allowsLevel3() ? Feature.NEWEST_FORMAT : Feature.LEVEL_3.format() - 1;
     }
 
     /** Whether it may write every kind of entry because nobody else has to read them. */
     boolean isSoleMember(RaftGroup log) {
-        return log.leadsAlone() && own() != FIRST;
+        return log.leadsAlone() && own() != Feature.FIRST_FORMAT;
     }
 
-    /** Whether the next entry may have the effects of Redis 7.2 throughout; asks the members if it is not known. */
+    /** Whether the next entry may have the effects of Redis 7.2. Asks the members if that is not known. */
     boolean isAs72(RaftGroup log) {
-        if (understood || isSoleMember(log) || runner.keyspace().scripts().seenAs72()) {
-            return true;
+        boolean allowed = allows(Feature.REDIS_7_2_EFFECTS, log);
+        if (!allowed) {
+            ask(log);
         }
-        ask(log);
-        return understood;
+        return allowed;
     }
 
     /** Sets the flags that every member understands. */
@@ -70,14 +72,25 @@ final class FeatureGate {
         if (isAs72(log)) {
             batch.as72();
         }
-        if (isLevel3(log)) {
+        if (allows(Feature.LEVEL_3, log)) {
             batch.level3();
         }
     }
 
-    private boolean isLevel3(RaftGroup log) {
-        return runner.keyspace().scripts().isLevel3()
-                || (log.leadsAlone() ? own() : lowest) >= EntryHeader.READS_LEVEL_3;
+    private boolean allows(Feature feature, RaftGroup log) {
+        return isInUse(feature) || (isSoleMember(log) ? own() : lowest) >= feature.format();
+    }
+
+    /** Whether the replicated state shows that the log has used the feature. */
+    private boolean isInUse(Feature feature) {
+        ReplicaState state = runner.state();
+        return switch (feature) {
+            case REDIS_7_2_EFFECTS, LEVEL_3 -> state.features().contains(feature);
+            case SESSIONS -> state.sessions().seen() || state.transactions().seen();
+            case TRANSACTIONS -> state.transactions().seen();
+            case SLOT_MIGRATION -> state.slots().version() != 0;
+            case LONG_COMMANDS, CLUSTER_CHANGES, FOLLOW, LARGE_VALUE_MIGRATION -> false;
+        };
     }
 
     /**
@@ -88,15 +101,15 @@ final class FeatureGate {
         if (log == null) {
             return;
         }
-        if (isAs72(log) && !isLevel3(log) && own() >= EntryHeader.READS_LEVEL_3) {
+        if (isAs72(log) && !allows(Feature.LEVEL_3, log) && own() >= Feature.LEVEL_3.format()) {
             ask(log);
         }
         levelTimer = new HousekeepingTimer(loop, () -> {
-            if (!isLevel3(log)) {
-                ask(log, own() >= EntryHeader.READS_LEVEL_3 ? 0 : Long.MAX_VALUE);
+            if (!allows(Feature.LEVEL_3, log)) {
+                ask(log, own() >= Feature.LEVEL_3.format() ? 0 : Long.MAX_VALUE);
                 return LEVEL_POLL_MILLIS;
             }
-            if (!runner.keyspace().scripts().isLevel3() && !log.leadsAlone()) {
+            if (!runner.state().features().contains(Feature.LEVEL_3) && !log.leadsAlone()) {
                 appendEntry.run();
             }
             return HousekeepingTimer.NEVER;
@@ -116,58 +129,38 @@ final class FeatureGate {
                 askedNanos = System.nanoTime();
                 asked = true;
                 lowest = failure == null && formats.complete() ? formats.lowest() : 0;
-                understood = lowest >= EntryHeader.READS_AS_7_2;
             }));
         }
     }
 
-    /**
-     * Why a command must not come into the log, empty if it may: a member that does not know it would pass over it, and
-     * have other data.
-     */
+    /** Returns the error for a command that must not enter the log yet, or an empty string. */
     String refusal(CommandSpec spec, @Nullable RaftGroup log) {
-        if (log != null && !isLevel3(log) && LEVEL_3_COMMANDS.contains(spec.name()) && log.leadership().isLeader()) {
-            return own() < EntryHeader.READS_LEVEL_3
-                    ? "ERR '" + spec.name() + "' needs cluster level 3: run 'balsa cluster level 3'"
-                    : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
-        }
-        if (log == null || lowest >= EntryHeader.READS || !spec.has(CommandFlag.NOSCRIPT) || isSoleMember(log)) {
+        Feature feature = REQUIRED.get(spec.name());
+        if (log == null || feature == null || allows(feature, log)) {
             return "";
         }
-        Keyspace state = runner.keyspace();
         boolean leads = log.leadership().isLeader();
-        return switch (spec.name()) {
-            case "balsa|lend", "balsa|settle", "balsa|settled", "balsa|settlefree" ->
-                state.transactions().seen() || !leads ? ""
-                        : doWithout(log, EntryHeader.READS_TRANSACTIONS, "NOLOAN", "lend keys");
-            case "balsa|sender" -> state.sessions().seen() || state.transactions().seen() || !leads ? ""
-                    : doWithout(log, EntryHeader.READS_SESSIONS, "ERR", "resume writes");
-            case "balsa|slots", "balsa|slotin" -> state.slots().version() != 0 ? ""
-                    : tryAgain(log, EntryHeader.READS_SLOTS, "move slots");
-            case "balsa|slotrun" -> tryAgain(log, EntryHeader.READS_LARGE_MOVES, "move large values");
-            case "balsa|follow" -> tryAgain(log, EntryHeader.READS_FOLLOW, "follow a server");
-            // Of other members whoever changes these asks that.
-            case "balsa|setmap", "balsa|setgroups" -> own() == FIRST ? "ERR " + environment.unfinalizedReason() : "";
-            default -> "";
+        boolean first = own() == Feature.FIRST_FORMAT;
+        return switch (feature) {
+            case LEVEL_3 -> !leads ? "" : own() < feature.format()
+                    ? "ERR '" + spec.name() + "' needs cluster level 3: run 'balsa cluster level 3'"
+                    : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
+            case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
+            case TRANSACTIONS -> leads ? unsupported(log, feature, "NOLOAN") : "";
+            case SESSIONS -> leads ? unsupported(log, feature, "ERR") : "";
+            default -> {
+                ask(log);
+                yield first ? "ERR " + environment.unfinalizedReason() : "TRYAGAIN " + cannot(feature.action());
+            }
         };
     }
 
-    private String tryAgain(RaftGroup log, int needed, String what) {
-        if (lowest >= needed) {
-            return "";
-        }
-        ask(log);
-        return own() == FIRST ? "ERR " + environment.unfinalizedReason() : "TRYAGAIN " + cannot(what);
-    }
-
-    /** Who is told that it must do without asks no more, so nobody is told before it is known. */
-    private String doWithout(RaftGroup log, int needed, String code, String what) {
-        if (lowest >= needed) {
-            return "";
-        }
+    /** A frontend that gets {@code code} stops asking, so that answer waits until the members have reported. */
+    private String unsupported(RaftGroup log, Feature feature, String code) {
         boolean known = asked;
         ask(log);
-        return known ? code + " " + cannot(what) : "TRYAGAIN the members are asked whether they can " + what;
+        return known ? code + " " + cannot(feature.action())
+                : "TRYAGAIN the members are asked whether they can " + feature.action();
     }
 
     private static String cannot(String what) {
@@ -179,7 +172,6 @@ final class FeatureGate {
         if (levelTimer != null) {
             levelTimer.close();
         }
-        understood = false;
         lowest = 0;
         asked = false;
         askedNanos = System.nanoTime() - BELIEVED_NANOS;

@@ -1,8 +1,8 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Database;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replica.keystats.HeapShare;
+import dev.balsa.node.state.ReplicaState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,17 +65,17 @@ public record GroupStats(
     public record Scripts(long cached, long libraries, long functions, long bytes) {}
 
     static GroupStats of(EntryRunner runner) {
-        Keyspace keyspace = runner.keyspace();
-        List<Keys> keys = new ArrayList<>(keyspace.databases());
-        for (int i = 0; i < keyspace.databases(); i++) {
-            Database database = keyspace.database(i);
+        ReplicaState state = runner.state();
+        List<Keys> keys = new ArrayList<>(state.keyspace().databases());
+        for (int i = 0; i < state.keyspace().databases(); i++) {
+            Database database = state.keyspace().database(i);
             keys.add(new Keys(database.size(), database.sizeWithExpiry(), database.sizeWithFieldExpiry()));
         }
         return new GroupStats(
                 keys,
-                keyspace.usedBytes(),
-                keyspace.leavingBytes(),
-                HeapShare.neededBy(keyspace),
+                state.usedBytes(),
+                state.keyspace().leavingBytes(),
+                HeapShare.neededBy(state.keyspace()),
                 runner.logMillis(),
                 runner.appliedWrites(),
                 runner.removals().expiredKeys(),
@@ -84,8 +84,8 @@ public record GroupStats(
                 runner.hits(),
                 runner.misses(),
                 runner.removals().failures(),
-                new Scripts(keyspace.scripts().size(), keyspace.scripts().libraries().size(), runner.functions(),
-                        keyspace.scripts().bytes()),
-                keyspace.slots().version());
+                new Scripts(state.scripts().size(), state.scripts().libraries().size(), runner.functions(),
+                        state.scripts().bytes() + state.keyspace().libraries().bytes()),
+                state.slots().version());
     }
 }

@@ -1,16 +1,15 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.SharedMap;
-import dev.balsa.node.engine.state.SharedUsers;
-import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.replica.keystats.KeyCensus;
 import dev.balsa.node.replica.keystats.KeyCounts;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.SharedMap;
+import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
@@ -95,7 +94,7 @@ public final class HostedGroup implements AutoCloseable {
         this.spec = spec;
         this.held = spec.slotSet();
         this.background = shared.background();
-        Keyspace empty = newKeyspace(config);
+        ReplicaState empty = newState(config);
         ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
         this.load = new GroupLoad(loop, shared.observer());
         EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, System::nanoTime, reach);
@@ -106,7 +105,7 @@ public final class HostedGroup implements AutoCloseable {
                 slots,
                 config,
                 new SlotGroupStateMachine.Parts(
-                        () -> newKeyspace(config),
+                        () -> newState(config),
                         background,
                         new SnapshotTrigger(config.snapshotLogBytes(), this::saveQuietly),
                         views,
@@ -124,10 +123,10 @@ public final class HostedGroup implements AutoCloseable {
         loop.execute(() -> slots.open(raft));
     }
 
-    private Keyspace newKeyspace(SlotGroupConfig config) {
-        Keyspace made = new Keyspace(config.databases(), config.arenaMaxBytes());
+    private ReplicaState newState(SlotGroupConfig config) {
+        ReplicaState made = new ReplicaState(config.databases(), config.arenaMaxBytes());
         made.slots().listener(now -> {
-            if (made == slots.keyspace()) {
+            if (made == slots.state()) {
                 slotsListener.arrived(now);
             }
         });
@@ -162,13 +161,13 @@ public final class HostedGroup implements AutoCloseable {
 
     /** Bytes of keys, values and tables; a little behind on other threads than the group's loop. */
     public long usedBytes() {
-        return slots.loop().inEventLoop() ? slots.keyspace().usedBytes() : stats.usedBytes();
+        return slots.loop().inEventLoop() ? slots.state().usedBytes() : stats.usedBytes();
     }
 
     /** Those of {@link #usedBytes} that are not about to be given back. */
     public long neededBytes() {
         if (slots.loop().inEventLoop()) {
-            return slots.keyspace().usedBytes() - slots.keyspace().leavingBytes();
+            return slots.state().usedBytes() - slots.keyspace().leavingBytes();
         }
         GroupStats seen = stats;
         return seen.usedBytes() - seen.leavingBytes();
@@ -193,16 +192,16 @@ public final class HostedGroup implements AutoCloseable {
         stats = GroupStats.of(slots.runner());
         if (heldVersion != stats.slotsVersion()) {
             heldVersion = stats.slotsVersion();
-            held = slots.keyspace().slots().held();
+            held = slots.state().slots().held();
         }
         census.changed();
-        cluster = slots.keyspace().cluster();
-        SharedUsers users = slots.keyspace().cluster().users();
+        cluster = slots.state().cluster();
+        SharedUsers users = slots.state().cluster().users();
         if (users.version() > heardUsers.version()) {
             heardUsers = users;
             usersListener.accept(users);
         }
-        SharedMap map = slots.keyspace().cluster().map();
+        SharedMap map = slots.state().cluster().map();
         if (map.epoch() > heardMap.epoch()) {
             heardMap = map;
             mapListener.accept(map);
@@ -228,11 +227,11 @@ public final class HostedGroup implements AutoCloseable {
 
     /** The cluster map after everything that is committed by now. */
     public CompletableFuture<SharedMap> newestMap() {
-        return newest(keyspace -> keyspace.cluster().map());
+        return newest(state -> state.cluster().map());
     }
 
     /** A look at the data after everything that is committed by now. */
-    public <T> CompletableFuture<T> newest(Function<Keyspace, T> look) {
+    public <T> CompletableFuture<T> newest(Function<ReplicaState, T> look) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
@@ -250,16 +249,16 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     /** A look at the data as they are here, between two entries. */
-    public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
+    public <T> CompletableFuture<T> between(Function<ReplicaState, T> look) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         inspect(look, answer);
         return answer;
     }
 
-    private <T> void inspect(Function<Keyspace, T> look, CompletableFuture<T> answer) {
+    private <T> void inspect(Function<ReplicaState, T> look, CompletableFuture<T> answer) {
         slots.applied().execute(() -> {
             try {
-                answer.complete(look.apply(slots.keyspace()));
+                answer.complete(look.apply(slots.state()));
             } catch (RuntimeException bug) {
                 answer.completeExceptionally(bug);
             }
@@ -290,7 +289,7 @@ public final class HostedGroup implements AutoCloseable {
     public void onSlots(SlotStates.Listener listener) {
         slots.loop().execute(() -> {
             slotsListener = listener;
-            listener.arrived(slots.keyspace().slots());
+            listener.arrived(slots.state().slots());
         });
     }
 
@@ -392,15 +391,15 @@ public final class HostedGroup implements AutoCloseable {
                 return;
             }
             long index = slots.runner().appliedIndex();
-            Snapshot view = slots.keyspace().snapshot();
+            StateSnapshot view = slots.state().snapshot();
             background.execute(() -> digest(view, index, result));
         });
         return result;
     }
 
-    private void digest(Snapshot view, long index, CompletableFuture<Digest> result) {
+    private void digest(StateSnapshot view, long index, CompletableFuture<Digest> result) {
         try {
-            result.complete(new Digest(index, StateDigest.of(view).toString()));
+            result.complete(new Digest(index, view.digest().toString()));
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         } finally {
@@ -424,9 +423,9 @@ public final class HostedGroup implements AutoCloseable {
                         new IllegalStateException("a script runs, or a snapshot is being written"));
                 return;
             }
-            Snapshot data = slots.keyspace().snapshot();
+            StateSnapshot data = slots.state().snapshot();
             moment.run();
-            result.complete(new View(spec.id(), data, slots.keyspace().usedBytes(), () -> slots.loop().execute(() -> {
+            result.complete(new View(spec.id(), data, slots.state().usedBytes(), () -> slots.loop().execute(() -> {
                 data.close();
                 views.closed();
             })));
@@ -440,7 +439,7 @@ public final class HostedGroup implements AutoCloseable {
      * @param usedBytes that the data take in memory
      * @param end gives it back
      */
-    public record View(int group, Snapshot data, long usedBytes, Runnable end) implements AutoCloseable {
+    public record View(int group, StateSnapshot state, long usedBytes, Runnable end) implements AutoCloseable {
         @Override
         public void close() {
             end.run();

@@ -32,7 +32,7 @@ final class Housekeeping {
 
     /** Whether dead keys are removed without being touched: not while a server is followed that deletes them. */
     boolean isActive() {
-        return expiry == Expiry.AT_ONCE && !runner.keyspace().source().isFollowed();
+        return expiry == Expiry.AT_ONCE && !runner.state().source().isFollowed();
     }
 
     void expiry(Expiry when) {
@@ -48,7 +48,7 @@ final class Housekeeping {
     }
 
     private boolean mayRemove() {
-        met |= expiry == Expiry.WHEN_MET && !runner.keyspace().source().isFollowed() && runner.keyspace().sawExpired();
+        met |= expiry == Expiry.WHEN_MET && !runner.state().source().isFollowed() && runner.keyspace().sawExpired();
         return isActive() || met;
     }
 

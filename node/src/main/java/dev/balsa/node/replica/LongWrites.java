@@ -1,9 +1,9 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.CommandParts;
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.node.state.LongCommand;
 import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.MemberFormats;
@@ -95,7 +95,7 @@ final class LongWrites {
                 if (write == current) {
                     // Whatever became of the part, its command does not run.
                     finished(write);
-                    runner.keyspace().longCommand().share(0, null);
+                    runner.state().longCommand().share(0, null);
                     owner.refuse(write.request, write.args, failure);
                     goOn();
                 }
@@ -190,8 +190,8 @@ final class LongWrites {
 
     private boolean isUnderstood(MemberFormats formats) {
         // Who does not answer has read parts before, if there ever were any.
-        return formats.lowest() >= EntryHeader.READS_PARTS
-                && (formats.complete() || runner.keyspace().longCommand().everUsed());
+        return formats.lowest() >= Feature.LONG_COMMANDS.format()
+                && (formats.complete() || runner.state().longCommand().everUsed());
     }
 
     private void begin(Write write, RaftGroup log) {
@@ -212,7 +212,7 @@ final class LongWrites {
     private void send(Write write, RaftGroup log) {
         if (write.sent == 0) {
             var bytes = new LongCommand.Bytes(write.args.array(), write.args.start(), write.bytes());
-            runner.keyspace().longCommand().share(write.id, bytes);
+            runner.state().longCommand().share(write.id, bytes);
         }
         int length = Math.min(PART_BYTES, write.bytes() - write.sent);
         byte[][] words = {word("BALSA"), word("PART"), word(Long.toString(write.id)),
@@ -240,7 +240,7 @@ final class LongWrites {
     void stop(RaftFailure why) {
         Write write = current;
         current = null;
-        runner.keyspace().longCommand().share(0, null);
+        runner.state().longCommand().share(0, null);
         if (write != null && !write.running) {
             owner.refuse(write.request, write.args, why);
         }

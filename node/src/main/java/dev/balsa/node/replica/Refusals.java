@@ -1,10 +1,8 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandSlots;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -15,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells requests why they were not carried out. Owned by the group's loop. */
 final class Refusals {
-    /** Of a group that follows another server. */
-    static final String FOLLOWS = "READONLY You can't write against a read only replica.";
-
     private final GroupEnvironment environment;
 
     Refusals(GroupEnvironment environment) {
@@ -49,49 +44,18 @@ final class Refusals {
         };
     }
 
-    /**
-     * Whether a group follows another server, and the command would change what is that one's: not those by which the
-     * cluster keeps its own books.
-     */
-    static boolean isForSource(CommandSpec spec, Keyspace keyspace) {
-        if (!keyspace.source().isFollowed() || !spec.isWrite()) {
-            return false;
-        }
-        boolean own = spec.name().startsWith("balsa|");
-        return !own || spec.name().startsWith("balsa|exec") || ScriptReach.runs(spec);
-    }
-
-    /** As {@link #isForSource}; then the command has its answer. */
-    static boolean refusesForSource(CommandSpec spec, Call call) {
-        boolean refused = isForSource(spec, call.keyspace());
-        if (refused) {
-            call.reply().error(FOLLOWS);
-        }
-        return refused;
-    }
-
-    /**
-     * Tells a request that the group does not hold the slots of all its keys, or has lent some; false if neither is so.
-     *
-     * @param run what would run; {@code asked}: what the request has asked for
-     * @param version of the slots for which it was looked at before
-     */
-    static boolean rejectIfNotOwned(Request request, Args run, Args asked, Keyspace keyspace, int version) {
-        if (version == keyspace.slots().version() && keyspace.transactions().isEmpty()) {
-            return false;
-        }
-        int slot = CommandSlots.barred(Commands.TABLE, run, keyspace, version);
+    /** Rejects a request unless the group holds the slots of all its keys and none of them is locked. */
+    static boolean rejectIfNotOwned(Request request, Args args, ReplicaState state) {
+        int slot = CommandSlots.barred(Commands.TABLE, args, state, 0);
         if (slot != CommandSlots.HERE) {
-            boolean lent = keyspace.transactions().isLocked(slot);
-            request.notExecuted(lent ? new Refusal.Busy(SlotLockQueue.LENT) : new Refusal.Moving(slot), asked);
+            slotUnavailable(request, args, state, slot);
         }
         return slot != CommandSlots.HERE;
     }
 
-    /** Tells a request that its sender has ended; always true. */
-    static boolean hasEnded(Request request, Args asked) {
-        request.notExecuted(new Refusal.NotLeader(""), asked);
-        return true;
+    static void slotUnavailable(Request request, Args args, ReplicaState state, int slot) {
+        boolean locked = state.transactions().isLocked(slot);
+        request.notExecuted(locked ? new Refusal.Busy(SlotLockQueue.LENT) : new Refusal.Moving(slot), args);
     }
 
     /** No heap holds the reply. */

@@ -1,9 +1,10 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
-import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
@@ -43,11 +44,6 @@ final class ScriptReach implements Scripting.Surroundings {
         this.messages = messages;
         owned.forEach(range -> slots.set(range.first(), range.last() + 1));
         all = slots.cardinality() == Slots.COUNT;
-    }
-
-    /** Whether a command that writes runs a script. */
-    static boolean runs(CommandSpec spec) {
-        return spec.has(CommandFlag.MAY_REPLICATE) && spec.has(CommandFlag.MOVABLEKEYS);
     }
 
     /** Whether a command may run a script or a function, reading ones and those of a transaction, too. */

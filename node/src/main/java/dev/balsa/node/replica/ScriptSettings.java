@@ -1,6 +1,6 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.engine.state.ScriptLimits;
+import dev.balsa.node.state.ScriptLimits;
 
 /** What scripts ask of their surroundings. Thread-safe. */
 public interface ScriptSettings {

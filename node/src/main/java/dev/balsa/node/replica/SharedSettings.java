@@ -1,10 +1,8 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.command.call.Call;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ScriptLimits;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.raft.Proposal;
@@ -23,12 +21,7 @@ import org.jspecify.annotations.Nullable;
  * scripts. A leader whose own configuration differs from the group's puts its own into the log, as CONFIG SET; a
  * snapshot carries them in an AUX field.
  */
-public final class SharedSettings {
-    /** The AUX field of a snapshot: the values in the order of {@link EncodingLimits#DIRECTIVES}. */
-    static final String FIELD = "balsa-encoding-limits";
-    /** As {@link #FIELD}, for {@link ScriptLimits#DIRECTIVES}. */
-    static final String SCRIPTS_FIELD = "balsa-script-limits";
-
+final class SharedSettings {
     private SharedSettings() {}
 
     /** Those that a leader has put into the log, and that have not come out of it. Owned by the group's loop. */
@@ -44,8 +37,8 @@ public final class SharedSettings {
         }
 
         /** Gives every replica the settings of this node, unless they are in force and no others are on their way. */
-        void send(RaftGroup log, GroupEnvironment of, Keyspace keyspace, LongSupplier nowMillis, LongSupplier seeds) {
-            if (entries.get() > 0 || differ(of, keyspace)) {
+        void send(RaftGroup log, GroupEnvironment of, ReplicaState state, LongSupplier nowMillis, LongSupplier seeds) {
+            if (entries.get() > 0 || differ(of, state)) {
                 entries.incrementAndGet();
                 log.propose(entry(of, nowMillis.getAsLong(), seeds.getAsLong()), new News());
             }
@@ -60,9 +53,9 @@ public final class SharedSettings {
     }
 
     /** Whether a node's settings are others than those in force. */
-    private static boolean differ(GroupEnvironment of, Keyspace keyspace) {
-        return !of.encodingLimits().equals(keyspace.limits())
-                || !of.scriptLimits().equals(keyspace.scripts().limits());
+    private static boolean differ(GroupEnvironment of, ReplicaState state) {
+        return !of.encodingLimits().equals(state.keyspace().limits())
+                || !of.scriptLimits().equals(state.scripts().limits());
     }
 
     /** The entry that gives every replica these limits. */
@@ -82,73 +75,6 @@ public final class SharedSettings {
         entry.reset();
         entry.append(Args.of(words.toArray(new byte[0][])), 0);
         return entry.finish(nowMillis, seed);
-    }
-
-    /** Whether a command of an entry is one that {@link #apply} takes. */
-    public static boolean isOne(CommandSpec spec) {
-        return spec.name().equals("config|set");
-    }
-
-    /** Whether it was one, and what the log says is in force now. */
-    static boolean tryApply(CommandSpec spec, Call call) {
-        if (!isOne(spec)) {
-            return false;
-        }
-        try {
-            apply(call.args(), call.keyspace());
-        } catch (RuntimeException malformed) {
-            call.keyspace().listener().failed(spec.name(), malformed);
-        }
-        return true;
-    }
-
-    /** Takes over what the log says. */
-    public static void apply(Args args, Keyspace keyspace) {
-        EncodingLimits limits = keyspace.limits();
-        ScriptLimits scripts = keyspace.scripts().limits();
-        for (int i = 2; i + 1 < args.count(); i += 2) {
-            long value = Long.parseLong(args.text(i + 1));
-            limits = limits.with(args.text(i), (int) value);
-            scripts = scripts.with(args.text(i), value);
-        }
-        keyspace.limits(limits);
-        keyspace.scripts().limits(scripts);
-    }
-
-    static byte[] toField(ScriptLimits limits) {
-        return text(limits.values());
-    }
-
-    static ScriptLimits scriptLimits(byte[] field) {
-        return ScriptLimits.of(numbers(field));
-    }
-
-    static byte[] toField(EncodingLimits limits) {
-        return text(limits.values());
-    }
-
-    private static byte[] text(List<? extends Number> values) {
-        StringBuilder text = new StringBuilder();
-        for (Number value : values) {
-            text.append(text.isEmpty() ? "" : " ").append(value);
-        }
-        return bytes(text.toString());
-    }
-
-    private static List<Long> numbers(byte[] field) {
-        List<Long> values = new ArrayList<>();
-        for (String word : new String(field, StandardCharsets.US_ASCII).split(" ", -1)) {
-            values.add(Long.valueOf(word));
-        }
-        return values;
-    }
-
-    static EncodingLimits ofField(byte[] field) {
-        List<Integer> values = new ArrayList<>();
-        for (long value : numbers(field)) {
-            values.add((int) value);
-        }
-        return EncodingLimits.of(values);
     }
 
     private static byte[] bytes(String text) {

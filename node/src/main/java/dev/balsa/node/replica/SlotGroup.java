@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
@@ -90,7 +91,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         this.longWrites = new LongWrites(new LongWritesOwner(), applied, runner, clock, seeds);
         this.eviction = new Eviction(seeds, loop, environment, this);
         this.applyListeners = new ApplyListeners(runner);
-        this.held = new SlotLockQueue(loop, () -> keyspace().transactions(), config.waitingMaxBytes(), this::accept);
+        this.held = new SlotLockQueue(loop, () -> state().transactions(), config.waitingMaxBytes(), this::accept);
         runner.longReplies().onEnd(() -> housekeeping.schedule(true));
     }
 
@@ -123,6 +124,10 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
 
     public EntryRunner runner() {
         return runner;
+    }
+
+    public ReplicaState state() {
+        return runner.state();
     }
 
     @Override
@@ -208,7 +213,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
             refuseNotLeader(request, args);
         } else if (bytes > config.commandMaxBytes()) {
             Refusals.tooLong(request, bytes, config.commandMaxBytes());
-        } else if (Refusals.rejectIfNotOwned(request, args, args, keyspace(), 0)) {
+        } else if (Refusals.rejectIfNotOwned(request, args, state())) {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             Refusals.error(request, environment.outOfMemory());
@@ -273,7 +278,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         Batch last = waiting.peekLast();
         if (last == null || last.size() >= config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > config.entryMaxBytes()) {
-            last = batches.take().under(keyspace().slots().version());
+            last = batches.take().under(state().slots().version());
             waiting.add(last);
         }
         return last;
@@ -408,7 +413,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
         timer.changed();
         form.start(raft, loop, this::tick);
         shareSettings();
-        if (!keyspace().waiters().isEmpty() || !keyspace().longCommand().isEmpty()) {
+        if (!state().waiters().isEmpty() || !state().longCommand().isEmpty()) {
             // The first entry of the term ends their waiting, and what its leader has left half done.
             tick();
         }
@@ -418,7 +423,7 @@ public final class SlotGroup implements Backend, ReadRounds.Owner, WaitingClient
     /** If this replica leads, every replica gets the settings of its node; on the loop. */
     void shareSettings() {
         if (leads && raft != null) {
-            settings.send(raft, environment, keyspace(), clock::nowMillis, seeds::next);
+            settings.send(raft, environment, state(), clock::nowMillis, seeds::next);
         }
     }
 

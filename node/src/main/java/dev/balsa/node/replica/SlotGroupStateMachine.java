@@ -1,8 +1,8 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.Lookahead;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.StateMachine;
@@ -29,7 +29,7 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     private final SlotGroup group;
     private final ApplyQueue queue;
-    private final Supplier<Keyspace> emptyKeyspace;
+    private final Supplier<ReplicaState> emptyState;
     private final ExecutorService background;
     private final SnapshotTrigger trigger;
     private final Consumer<Throwable> onFailure;
@@ -46,13 +46,13 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     /** What a state machine needs beside its group.
      *
-     * @param emptyKeyspace makes the keyspace that a snapshot is loaded into
+     * @param emptyState creates the state that a snapshot is loaded into
      * @param background writes snapshots; one thread is enough
      * @param self this replica's Raft address
      * @param onFailure ends the process: this replica cannot go on
      */
     public record Parts(
-            Supplier<Keyspace> emptyKeyspace,
+            Supplier<ReplicaState> emptyState,
             ExecutorService background,
             SnapshotTrigger trigger,
             Views views,
@@ -73,7 +73,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         this.queue = group.applied();
         this.compress = config.rdbCompression();
         this.snapshotBytesPerSecondMax = config.snapshotBytesPerSecondMax();
-        this.emptyKeyspace = parts.emptyKeyspace();
+        this.emptyState = parts.emptyState();
         this.background = parts.background();
         this.trigger = parts.trigger();
         this.views = parts.views();
@@ -100,7 +100,7 @@ public final class SlotGroupStateMachine implements StateMachine {
                 group.apply(index, term, data, proposal);
             });
             times.applies(null);
-            trigger.applied(bytes, System.nanoTime() - began, group.keyspace().usedBytes());
+            trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
         };
         if (proposal == null) {
             // On a follower. A read here, or leading, comes through the same loop, and so after it.
@@ -128,10 +128,10 @@ public final class SlotGroupStateMachine implements StateMachine {
                 return;
             }
             try {
-                Snapshot view = group.keyspace().snapshot();
+                StateSnapshot view = group.state().snapshot();
                 saved.writing(System.currentTimeMillis(), group.runner().appliedWrites());
                 var options = new SnapshotFiles.SaveOptions(
-                        System.currentTimeMillis(), group.keyspace().usedBytes(), compress, snapshotBytesPerSecondMax);
+                        System.currentTimeMillis(), group.state().usedBytes(), compress, snapshotBytesPerSecondMax);
                 background.execute(() -> write(directory, view, options, done));
             } catch (RuntimeException e) {
                 views.closed();
@@ -140,7 +140,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         });
     }
 
-    private void write(Path directory, Snapshot view, SnapshotFiles.SaveOptions options, SnapshotDone done) {
+    private void write(Path directory, StateSnapshot view, SnapshotFiles.SaveOptions options, SnapshotDone done) {
         boolean ok = false;
         try {
             SnapshotFiles.write(directory, view, options);
@@ -166,15 +166,15 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
         onLoopAndWait(() -> {
-            Keyspace old = group.keyspace();
-            group.runner().restore(emptyKeyspace.get(), 0, 0);
+            ReplicaState old = group.state();
+            group.runner().restore(emptyState.get(), 0, 0);
             views.whenClosed(old::close);
         });
-        Keyspace loading = emptyKeyspace.get();
+        ReplicaState loading = emptyState.get();
         try {
             long logMillis = SnapshotFiles.load(directory, loading);
             onLoopAndWait(() -> {
-                group.keyspace().close();
+                group.state().close();
                 group.runner().restore(loading, lastIndex, logMillis);
                 group.restored();
             });
@@ -233,7 +233,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     public void close() {
         if (!closed) {
             closed = true;
-            views.whenClosed(group.keyspace()::close);
+            views.whenClosed(group.state()::close);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.call.CommitRequest;
-import dev.balsa.node.engine.state.TransactionTable;
+import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;

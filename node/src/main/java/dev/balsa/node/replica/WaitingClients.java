@@ -1,7 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Waiters;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
@@ -62,7 +62,7 @@ final class WaitingClients {
 
     /** The error line for a blocking command that cannot be taken, else empty. */
     String refusal(int clientsMax) {
-        Waiters waiters = runner.keyspace().waiters();
+        Waiters waiters = runner.state().waiters();
         return runner.waiting() < clientsMax && waiters.bytes() < BYTES_MAX ? ""
                 : "ERR too many clients wait (blocked-clients-max " + clientsMax + ")";
     }
@@ -107,7 +107,7 @@ final class WaitingClients {
     private void arm() {
         long millis = runner.endDueReads();
         if (owner.leads()) {
-            Waiters waiters = runner.keyspace().waiters();
+            Waiters waiters = runner.state().waiters();
             long next = Math.min(waiters.nextDeadlineMillis(), waiters.recheckMillis());
             millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - owner.clockMillis());
         }
@@ -131,7 +131,7 @@ final class WaitingClients {
         if (closed || paused.getAsBoolean()) {
             return; // An entry that ends looks again.
         }
-        Waiters waiters = runner.keyspace().waiters();
+        Waiters waiters = runner.state().waiters();
         if (owner.leads() && waiters.recheckMillis() <= owner.clockMillis()) {
             waiters.postponeRecheck(owner.clockMillis() + RECHECK_RETRY_MILLIS);
             owner.write(new Own(RECHECK, loop, 0), Args.of("BALSA", "RECHECK"));

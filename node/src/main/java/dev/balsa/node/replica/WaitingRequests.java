@@ -1,8 +1,8 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.ReadyKeys;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.Waiters.Waiter;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.node.state.Waiters.Waiter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;

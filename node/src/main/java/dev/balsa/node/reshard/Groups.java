@@ -5,11 +5,11 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.SlotOwners;
 import dev.balsa.node.cluster.SlotReport;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.SlotStates.Outcome;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outcome;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.resp.RespReply;
@@ -103,7 +103,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS);
         while (true) {
             try {
-                return get(first.newest(Keyspace::cluster));
+                return get(first.newest(ReplicaState::cluster));
             } catch (IOException e) {
                 if (System.nanoTime() - until > 0) {
                     throw e;
@@ -121,7 +121,7 @@ public record Groups(LeaderTable leaders, IntFunction<@Nullable Backend> backend
     /** The map after everything that is committed by now, by the first group's replica among those of this node. */
     public ClusterMap newestMap(List<HostedGroup> hosted) throws IOException, InterruptedException {
         HostedGroup first = hosted.stream().filter(each -> each.spec().id() == 0).findFirst().orElseThrow();
-        return map(get(first.newest(Keyspace::cluster)));
+        return map(get(first.newest(ReplicaState::cluster)));
     }
 
     /** What groups say of their slots, after everything that is committed by now. */

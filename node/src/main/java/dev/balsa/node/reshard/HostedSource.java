@@ -1,9 +1,10 @@
 package dev.balsa.node.reshard;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SlotStates.Outgoing;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.SlotGroup;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.raft.Leadership;
@@ -48,12 +49,12 @@ record HostedSource(HostedGroup group, Groups groups, LongSupplier bytesPerSecon
     }
 
     @Override
-    public <T> CompletableFuture<T> newest(Function<Keyspace, T> look) {
+    public <T> CompletableFuture<T> newest(Function<ReplicaState, T> look) {
         return group.newest(look);
     }
 
     @Override
-    public <T> CompletableFuture<T> between(Function<Keyspace, T> look) {
+    public <T> CompletableFuture<T> between(Function<ReplicaState, T> look) {
         return group.between(look);
     }
 

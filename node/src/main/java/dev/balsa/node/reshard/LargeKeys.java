@@ -11,6 +11,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.reshard.ChangedKeys.Name;
+import dev.balsa.node.state.ReplicaState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -235,7 +236,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener {
     }
 
     @Override
-    public void entryEnds(Keyspace keyspace) {
+    public void entryEnds(ReplicaState state) {
         resendChanged();
     }
 

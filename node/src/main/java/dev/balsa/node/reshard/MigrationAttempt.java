@@ -2,10 +2,10 @@ package dev.balsa.node.reshard;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SlotStates.Outcome;
-import dev.balsa.node.engine.state.SlotStates.Outgoing;
 import dev.balsa.node.reshard.SlotMigration.Next;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outcome;
+import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -83,7 +83,7 @@ final class MigrationAttempt {
         }
     }
 
-    private <T> T between(Function<Keyspace, T> look) throws IOException, InterruptedException {
+    private <T> T between(Function<ReplicaState, T> look) throws IOException, InterruptedException {
         return source.await(source.between(look));
     }
 
@@ -210,7 +210,7 @@ final class MigrationAttempt {
         try {
             // This replica has applied the fence, and every change before it.
             Last last = between(now -> copy.isLost() ? Optional.<Last>empty() : Optional.of(
-                    new Last(now.marks().nextId(), now.logMillis(), copy.large().last(now), copy.last()))).orElse(null);
+                    new Last(now.marks().nextId(), now.keyspace().logMillis(), copy.large().last(now.keyspace()), copy.last()))).orElse(null);
             if (last == null) {
                 return null;
             }

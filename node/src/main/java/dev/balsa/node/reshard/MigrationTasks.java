@@ -4,10 +4,10 @@ import static dev.balsa.proxy.backend.RequestBytes.words;
 
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.SlotReport;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package dev.balsa.node.reshard;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SlotStates.Outcome;
-import dev.balsa.node.engine.state.SlotStates.Outgoing;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outcome;
+import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.raft.Leadership;
 import java.io.IOException;
@@ -93,23 +93,23 @@ public final class SlotMigration {
     }
 
     /** As many slots of an order as make a step, one at least. */
-    private @Nullable Next next(Keyspace keyspace) {
-        Map.Entry<Integer, BitSet> order = keyspace.slots().orders().firstEntry();
+    private @Nullable Next next(ReplicaState state) {
+        Map.Entry<Integer, BitSet> order = state.slots().orders().firstEntry();
         if (order == null) {
             return null;
         }
         long keys = 1;
-        for (int i = 0; i < keyspace.databases(); i++) {
-            keys += keyspace.database(i).size();
+        for (int i = 0; i < state.keyspace().databases(); i++) {
+            keys += state.keyspace().database(i).size();
         }
-        long each = Math.max(1, keyspace.usedBytes() / keys);
+        long each = Math.max(1, state.keyspace().usedBytes() / keys);
         BitSet slots = new BitSet();
         long room = source.limits().stepBytes();
         BitSet all = order.getValue();
         for (int slot = all.nextSetBit(0), count = 0; slot >= 0 && room > 0 && count < slotsMax; count++) {
             slots.set(slot);
-            for (int i = 0; i < keyspace.databases(); i++) {
-                room -= each * keyspace.database(i).sizeOfSlot(slot);
+            for (int i = 0; i < state.keyspace().databases(); i++) {
+                room -= each * state.keyspace().database(i).sizeOfSlot(slot);
             }
             slot = all.nextSetBit(slot + 1);
         }

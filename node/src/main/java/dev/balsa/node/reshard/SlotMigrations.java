@@ -2,8 +2,8 @@ package dev.balsa.node.reshard;
 
 import static dev.balsa.proxy.backend.RequestBytes.words;
 
-import dev.balsa.node.engine.state.SlotStates;
 import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package dev.balsa.node.reshard;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SlotStates.Outgoing;
 import dev.balsa.node.replica.SlotGroup;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.raft.Leadership;
@@ -32,10 +33,10 @@ public interface SlotSource {
     MoveLimits limits();
 
     /** A look at the data after everything that is committed by now. */
-    <T> CompletableFuture<T> newest(Function<Keyspace, T> look);
+    <T> CompletableFuture<T> newest(Function<ReplicaState, T> look);
 
     /** A look at the data as they are here, between two entries. */
-    <T> CompletableFuture<T> between(Function<Keyspace, T> look);
+    <T> CompletableFuture<T> between(Function<ReplicaState, T> look);
 
     /**
      * As {@link #between}, and the values that were seen stay as they are, for any thread to read.

@@ -1,4 +1,4 @@
-/** Online slot migration between groups; {@link dev.balsa.node.engine.state.SlotStates} describes the protocol. */
+/** Online slot migration between groups; {@link dev.balsa.node.state.SlotStates} describes the protocol. */
 @NullMarked
 package dev.balsa.node.reshard;
 

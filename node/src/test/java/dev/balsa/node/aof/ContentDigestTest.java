@@ -3,8 +3,8 @@ package dev.balsa.node.aof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -19,16 +19,16 @@ class ContentDigestTest {
     private static final long ARENA_BYTES = 1L << 30;
 
     private static Map<String, ContentDigest> digest(List<String> commands) {
-        try (Keyspace keyspace = new Keyspace(2, ARENA_BYTES)) {
-            keyspace.time(1_000, 1_000);
+        try (ReplicaState state = new ReplicaState(2, ARENA_BYTES)) {
+            state.keyspace().time(1_000, 1_000);
             for (String command : commands) {
                 Args words = Args.of(command.split(" "));
                 RespWriter reply = new RespWriter(256);
-                Objects.requireNonNull(Commands.TABLE.find(words)).run(Commands.call(keyspace, words, reply));
+                Objects.requireNonNull(Commands.TABLE.find(words)).run(Commands.call(state, words, reply));
                 assertThat((char) reply.array()[0]).as(command).isNotEqualTo('-');
             }
-            try (Snapshot view = keyspace.snapshot()) {
-                return ContentDigest.byKey(view);
+            try (StateSnapshot view = state.snapshot()) {
+                return ContentDigest.byKey(view.data());
             }
         }
     }

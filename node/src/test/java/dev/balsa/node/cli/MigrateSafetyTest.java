@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replica.SnapshotFiles;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
@@ -192,9 +192,9 @@ class MigrateSafetyTest {
                 assertThat(client.call("SAVE")).isEqualTo("+OK");
                 Path dump = directory.resolve("balsa/dump.rdb");
                 assertThat(Files.readString(dump, StandardCharsets.ISO_8859_1)).startsWith(parts[1]);
-                try (Keyspace loaded = new Keyspace(16, 1L << 30)) {
+                try (ReplicaState loaded = new ReplicaState(16, 1L << 30)) {
                     SnapshotFiles.load(directory.resolve("balsa"), loaded);
-                    assertThat(":" + loaded.database(0).size()).isEqualTo(client.call("DBSIZE"));
+                    assertThat(":" + loaded.keyspace().database(0).size()).isEqualTo(client.call("DBSIZE"));
                 }
             }
         }

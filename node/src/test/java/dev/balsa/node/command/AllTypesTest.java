@@ -3,14 +3,15 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Seed;
@@ -69,19 +70,19 @@ class AllTypesTest {
                     replica = saveAndGoOn(replica, requests, random, limits, "seed " + seed + ", round " + round);
                 }
                 replica.emptyItself();
-                assertThat(replica.keyspace.usedBytes()).as("used bytes, seed " + seed).isZero();
-                assertThat(replica.keyspace.heldBytes()).as("held bytes, seed " + seed).isZero();
+                assertThat(replica.state.keyspace().usedBytes()).as("used bytes, seed " + seed).isZero();
+                assertThat(replica.state.keyspace().heldBytes()).as("held bytes, seed " + seed).isZero();
             } finally {
-                replica.keyspace.close();
+                replica.state.close();
             }
         }
     }
 
     private Replica saveAndGoOn(Replica original, Requests requests, Random random, EncodingLimits limits, String at)
             throws Exception {
-        StateDigest before = original.digest();
+        DataDigest before = original.digest();
         Path file = directory.resolve("dump.rdb");
-        Snapshot snapshot = original.keyspace.snapshot();
+        StateSnapshot snapshot = original.state.snapshot();
         boolean compressed = random.nextBoolean();
         CompletableFuture<Void> saved =
                 CompletableFuture.runAsync(() -> save(snapshot, file, compressed, before, at), saver);
@@ -95,8 +96,8 @@ class AllTypesTest {
             done.add(request);
             replies.add(original.run(request));
             if (random.nextInt(20) == 0) {
-                original.keyspace.reclaim(random.nextInt(30));
-                original.keyspace.removeDue(random.nextInt(5));
+                original.state.keyspace().reclaim(random.nextInt(30));
+                original.state.keyspace().removeDue(random.nextInt(5));
             }
         }
         saved.get();
@@ -105,8 +106,8 @@ class AllTypesTest {
         restored.nowMillis = time;
         restored.database = database;
         restored.seed = original.seed - done.size();
-        restored.keyspace.time(time, time);
-        RdbReader.load(file, restored.keyspace, new Nobody());
+        restored.state.keyspace().time(time, time);
+        RdbReader.load(file, restored.state.keyspace(), new Nobody());
         assertThat(restored.digest()).as(at + ", loaded").isEqualTo(before);
         for (int i = 0; i < done.size(); i++) {
             String reply = restored.run(done.get(i));
@@ -117,14 +118,14 @@ class AllTypesTest {
         }
         assertThat(restored.digest()).as(at + ", gone on").isEqualTo(original.digest());
         boolean goesOn = random.nextBoolean();
-        (goesOn ? original : restored).keyspace.close();
+        (goesOn ? original : restored).state.close();
         return goesOn ? restored : original;
     }
 
-    private static void save(Snapshot snapshot, Path file, boolean compressed, StateDigest before, String at) {
+    private static void save(StateSnapshot snapshot, Path file, boolean compressed, DataDigest before, String at) {
         RdbSaveOptions options = RdbSaveOptions.plain(1, 1);
         try (snapshot) {
-            RdbWriter.save(snapshot, file, compressed ? options.withCompression() : options);
+            RdbWriter.save(snapshot.data(), file, compressed ? options.withCompression() : options);
         } catch (IOException e) {
             throw new IllegalStateException(at + ", saving " + before, e);
         }
@@ -139,23 +140,23 @@ class AllTypesTest {
             Replica replica = new Replica(limits);
             try {
                 for (int round = 0; round < 4 * ROUNDS; round++) {
-                    StateDigest before = replica.digest();
-                    Snapshot snapshot = replica.keyspace.snapshot();
+                    DataDigest before = replica.digest();
+                    StateSnapshot snapshot = replica.state.snapshot();
                     int count = random.nextInt(round % 4 == 0 ? 2_000 : 100);
                     for (int i = 0; i < count; i++) {
                         replica.run(requests.next());
-                        replica.keyspace.reclaim(random.nextInt(10));
+                        replica.state.keyspace().reclaim(random.nextInt(10));
                     }
-                    assertThat(StateDigest.of(snapshot)).as("seed %d, round %d", seed, round).isEqualTo(before);
+                    assertThat(snapshot.digest()).as("seed %d, round %d", seed, round).isEqualTo(before);
                     snapshot.close();
                     for (int i = random.nextInt(200); i > 0; i--) {
                         replica.run(requests.next());
                     }
                 }
                 replica.emptyItself();
-                assertThat(replica.keyspace.usedBytes()).as("used bytes, seed " + seed).isZero();
+                assertThat(replica.state.keyspace().usedBytes()).as("used bytes, seed " + seed).isZero();
             } finally {
-                replica.keyspace.close();
+                replica.state.close();
             }
         }
     }
@@ -191,21 +192,21 @@ class AllTypesTest {
                     }
                 }
             }
-            replica.keyspace.close();
+            replica.state.close();
             return payloads;
         }
     }
 
     /** A keyspace, the clock and the seed of its log. */
     private static final class Replica {
-        private final Keyspace keyspace = new Keyspace(16, 1L << 30, true);
+        private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final RespWriter reply = new RespWriter(1024);
         private long nowMillis = 1_700_000_000_000L;
         private long seed = 1;
         private int database;
 
         Replica(EncodingLimits limits) {
-            keyspace.limits(limits);
+            state.keyspace().limits(limits);
         }
 
         /** Runs one request; the bytes of its reply, one char a byte. */
@@ -222,21 +223,21 @@ class AllTypesTest {
                 return "";
             }
             reply.reset();
-            keyspace.time(nowMillis, nowMillis);
-            command.body().run(Commands.call(keyspace, args, reply).next(database, its));
+            state.keyspace().time(nowMillis, nowMillis);
+            command.body().run(Commands.call(state, args, reply).next(database, its));
             return new String(reply.copy(), StandardCharsets.ISO_8859_1);
         }
 
-        StateDigest digest() {
-            keyspace.time(nowMillis, nowMillis);
-            try (Snapshot snapshot = keyspace.snapshot()) {
-                return StateDigest.of(snapshot);
+        DataDigest digest() {
+            state.keyspace().time(nowMillis, nowMillis);
+            try (StateSnapshot snapshot = state.snapshot()) {
+                return snapshot.digest();
             }
         }
 
         void emptyItself() {
             run(List.of("FLUSHALL"));
-            while (keyspace.reclaim(100)) {}
+            while (state.keyspace().reclaim(100)) {}
         }
     }
 

@@ -2,8 +2,8 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.engine.DataDigest;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Seed;
@@ -61,7 +61,7 @@ class BadInputTest {
                     continue;
                 }
                 begin(steps.subList(0, step), redis, ours);
-                StateDigest before = digest(ours);
+                DataDigest before = digest(ours);
                 Reply our = ours.call(request);
                 Reply their = redis.call(request);
                 errors += our instanceof Reply.Failure ? 1 : 0;
@@ -144,9 +144,9 @@ class BadInputTest {
         return left || Differences.refusedHere(request, our) || differences.allow(request, our, their);
     }
 
-    private static StateDigest digest(EngineServer server) {
-        try (Snapshot snapshot = server.keyspace().snapshot()) {
-            return StateDigest.of(snapshot);
+    private static DataDigest digest(EngineServer server) {
+        try (StateSnapshot snapshot = server.state().snapshot()) {
+            return snapshot.digest();
         }
     }
 }

@@ -7,7 +7,8 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Integration;
@@ -109,11 +110,11 @@ class BlockingDifferentialTest {
 
     /** Our engine with clients that may wait. */
     private static final class Engine implements AutoCloseable, ReadyKeys.Listener {
-        private final Keyspace keyspace = new Keyspace(16, 1L << 30, true);
+        private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final Map<Long, Integer> clients = new HashMap<>();
         private final Map<Integer, Reply> answered = new TreeMap<>();
-        private final ReadyKeys ready = new ReadyKeys(keyspace, keyspace.waiters(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
-        private final ReadyKeys readers = new ReadyKeys(keyspace, keyspace.readers(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys ready = new ReadyKeys(state, state.waiters(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys readers = new ReadyKeys(state, state.readers(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
         int servedLater;
 
         boolean waits(int client) {
@@ -126,18 +127,18 @@ class BlockingDifferentialTest {
 
         Map<Integer, Reply> run(int client, List<List<String>> commands) {
             answered.clear();
-            keyspace.time(START_MILLIS, START_MILLIS);
+            state.keyspace().time(START_MILLIS, START_MILLIS);
             Args args = commands.size() == 1 ? Args.of(commands.getFirst().toArray(new String[0])) : exec(commands);
             RespWriter reply = new RespWriter(1024);
-            Call call = Commands.call(keyspace, args, reply).next(0, 1).mayWait();
+            Call call = Commands.call(state, args, reply).next(0, 1).mayWait();
             Command command = Objects.requireNonNull(Commands.TABLE.find(args));
             command.body().run(call);
             Waiters.BlockRequest wish = call.blockRequest();
             if (wish == null) {
                 answered.put(client, read(reply));
             } else {
-                keyspace.waiters().forgetTouched();
-                Waiters waiters = wish.kind() == Waiters.Kind.STREAM ? keyspace.readers() : keyspace.waiters();
+                state.waiters().forgetTouched();
+                Waiters waiters = wish.kind() == Waiters.Kind.STREAM ? state.readers() : state.waiters();
                 // Both kinds have ids of their own.
                 clients.put(key(waiters.add(0, wish), wish.kind() == Waiters.Kind.STREAM), client);
             }
@@ -149,7 +150,7 @@ class BlockingDifferentialTest {
         Map<Integer, Reply> unblock(int client, boolean error) {
             answered.clear();
             long id = clients.entrySet().stream().filter(e -> e.getValue() == client).findFirst().orElseThrow().getKey();
-            Waiters waiters = id < 0 ? keyspace.readers() : keyspace.waiters();
+            Waiters waiters = id < 0 ? state.readers() : state.waiters();
             waiters.end(Math.abs(id), error ? Waiters.End.ERROR : Waiters.End.TIMEOUT);
             ready.replyToEnded();
             readers.replyToEnded();
@@ -204,7 +205,7 @@ class BlockingDifferentialTest {
 
         @Override
         public void close() {
-            keyspace.close();
+            state.close();
         }
     }
 

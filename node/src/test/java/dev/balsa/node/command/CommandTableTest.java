@@ -47,7 +47,7 @@ class CommandTableTest {
     void every_row_with_a_body_has_a_transcript_and_every_transcript_a_row() throws IOException {
         Set<String> rows = new TreeSet<>();
         for (Command command : flat(Commands.TABLE.all())) {
-            if (!command.rejectIfNotOwned()) {
+            if (!command.isServedElsewhere()) {
                 rows.add(command.spec().name().replace('|', '-') + ".txt");
             }
         }
@@ -75,11 +75,11 @@ class CommandTableTest {
             boolean touches = spec.isWrite() || spec.isReadOnly();
             // What only tells of scripts is no read for Redis, though it is served like one.
             boolean tells = spec.categories().contains("scripting") && spec.name().contains("|");
-            if (!command.rejectIfNotOwned() && !spec.name().endsWith("|help") && !tells) {
+            if (!command.isServedElsewhere() && !spec.name().endsWith("|help") && !tells) {
                 assertThat(touches).as(spec.name()).isTrue();
             }
             assertThat(spec.isWrite() && spec.isReadOnly()).as(spec.name()).isFalse();
-            if (command.rejectIfNotOwned()) {
+            if (command.isServedElsewhere()) {
                 // The front finds the keys of WATCH and the slots of shard channels; nothing else that it serves has any.
                 boolean found = Set.of("ssubscribe", "sunsubscribe", "spublish", "watch").contains(spec.name());
                 boolean refused = command.refusal() != null;

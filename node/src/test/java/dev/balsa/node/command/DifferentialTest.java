@@ -224,7 +224,7 @@ class DifferentialTest {
                 boolean theirs = known instanceof Reply.Elements all && all.items().getFirst() instanceof Reply.Elements;
                 // Scripts are no random words: they are compared by their transcripts.
                 boolean script = command.spec().doc().group().equals("scripting");
-                if (theirs && !script && !command.rejectIfNotOwned() && command.subcommands().isEmpty()) {
+                if (theirs && !script && !command.isServedElsewhere() && command.subcommands().isEmpty()) {
                     missing.add(name);
                 }
             }

@@ -1,5 +1,6 @@
 package dev.balsa.node.command;
 
+import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
@@ -8,7 +9,8 @@ import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.replica.UserRights;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.ByteArrayInputStream;
@@ -25,7 +27,7 @@ final class EngineServer implements Server {
     private static final int DATABASES = 16;
     private static final long ARENA_BYTES = 2L << 30;
 
-    private final Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+    private final ReplicaState state = new ReplicaState(DATABASES, ARENA_BYTES);
     private final RespWriter reply = new RespWriter(1024);
     private final Scripting scripting = new Scripting(Commands.TABLE, new WithUsers());
     private final CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
@@ -46,7 +48,7 @@ final class EngineServer implements Server {
 
     EngineServer(long nowMillis) {
         this.nowMillis = nowMillis;
-        keyspace.scripts().seeAs72(); // As in a cluster whose nodes all have this version.
+        state.features().add(Feature.REDIS_7_2_EFFECTS); // As in a cluster whose nodes all have this version.
     }
 
     /** Sets the clock; it never goes back. */
@@ -56,7 +58,7 @@ final class EngineServer implements Server {
 
     /** Which effects commands have: those of Redis 7.2 throughout, or in scripts some of 7.0. */
     void as72(boolean throughout) {
-        scripting.as72(throughout);
+        scripting.semantics(throughout, true);
     }
 
     /** Lets an observer run the commands from now on. */
@@ -65,20 +67,20 @@ final class EngineServer implements Server {
     }
 
     /** What the commands run against. */
-    Keyspace keyspace() {
-        return keyspace;
+    ReplicaState state() {
+        return state;
     }
 
     /** Sets up to which size values stay packed. */
     void limits(EncodingLimits limits) {
-        keyspace.limits(limits);
+        state.keyspace().limits(limits);
     }
 
     @Override
     public Reply call(List<String> request) throws IOException {
         Args args = Args.of(request.toArray(new String[0]));
         reply.reset();
-        keyspace.time(nowMillis, nowMillis);
+        state.keyspace().time(nowMillis, nowMillis);
         run(args);
         ByteArrayInputStream in = new ByteArrayInputStream(reply.array(), 0, reply.length());
         Reply read = Reply.read(in);
@@ -106,14 +108,14 @@ final class EngineServer implements Server {
         } else if (command.spec().name().startsWith("command")) {
             commands.run(args, reply);
         } else {
-            Call call = new Call(keyspace, args, reply, scripting).next(database, seed++);
+            Call call = new Call(state, args, reply, scripting).next(database, seed++);
             if (recorder == null) {
                 command.body().run(call);
             } else {
                 recorder.run(command, call);
             }
             if (command.spec().isWrite()) {
-                keyspace.reclaim(8);
+                state.keyspace().reclaim(8);
             }
         }
     }
@@ -135,6 +137,10 @@ final class EngineServer implements Server {
 
     @Override
     public void close() {
-        keyspace.close();
+        state.close();
+    }
+
+    Keyspace keyspace() {
+        return state.keyspace();
     }
 }

@@ -2,7 +2,7 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.state.ScriptLimits;
+import dev.balsa.node.state.ScriptLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -112,7 +112,7 @@ class HostileScriptsTest {
     private static String ended(String script) throws IOException {
         FutureTask<String> task = new FutureTask<>(() -> {
             try (EngineServer engine = new EngineServer(1)) {
-                engine.keyspace().scripts().limits(SMALL);
+                engine.state().scripts().limits(SMALL);
                 engine.call("SET", "big", "x".repeat(100_000));
                 for (int i = 0; i < 100; i++) {
                     engine.call("RPUSH", "list", "element " + i);

@@ -3,9 +3,9 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Lookahead;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.testkit.Seed;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ class LookaheadTest {
                 byte[] key = key(random).getBytes(StandardCharsets.US_ASCII);
                 keyspace.database(0).setInteger(key, 0, key.length, i, 0);
             }
-            StateDigest before = digest(keyspace);
+            DataDigest before = digest(keyspace);
             Lookahead lookahead = new Lookahead();
             for (int i = 0; i < KEYS; i++) {
                 Args command = switch (random.nextInt(8)) {
@@ -48,9 +48,9 @@ class LookaheadTest {
         return (random.nextBoolean() ? "{tag}" : "") + random.nextInt(KEYS);
     }
 
-    private static StateDigest digest(Keyspace keyspace) {
+    private static DataDigest digest(Keyspace keyspace) {
         try (Snapshot view = keyspace.snapshot()) {
-            return StateDigest.of(view);
+            return DataDigest.of(view);
         }
     }
 }

@@ -42,7 +42,7 @@ public final class RandomRequests {
         for (Command command : Commands.TABLE.all()) {
             all.addAll(command.subcommands().isEmpty() ? List.of(command) : command.subcommands());
         }
-        all.removeIf(command -> command.rejectIfNotOwned() || command.refusal() != null
+        all.removeIf(command -> command.isServedElsewhere() || command.refusal() != null
                 || command.spec().name().matches("command.*|config.*|flush.*|swapdb"));
         return all;
     }

@@ -6,7 +6,8 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Seed;
@@ -28,12 +29,12 @@ class SlicedReplyTest {
     };
 
     private final Random random = new Random(SEED);
-    private final Keyspace keyspace = new Keyspace(1, 256 << 20, true);
-    private @Nullable Snapshot view;
+    private final ReplicaState state = new ReplicaState(new Keyspace(1, 256 << 20, true));
+    private @Nullable StateSnapshot view;
 
     @AfterEach
     void close() {
-        keyspace.close();
+        state.close();
     }
 
     /** A reply under way, and what it must become. */
@@ -78,16 +79,16 @@ class SlicedReplyTest {
             view.close();
         }
         run("DEL set hash list zset");
-        while (keyspace.reclaim(1_000)) {
+        while (state.keyspace().reclaim(1_000)) {
             // Until all is given back.
         }
-        assertThat(keyspace.space().deferredBytes()).isZero();
-        assertThat(keyspace.space().heapBytes()).isZero();
-        keyspace.clear();
-        while (keyspace.reclaim(1_000)) {
+        assertThat(state.keyspace().space().deferredBytes()).isZero();
+        assertThat(state.keyspace().space().heapBytes()).isZero();
+        state.keyspace().clear();
+        while (state.keyspace().reclaim(1_000)) {
             // The tables.
         }
-        assertThat(keyspace.usedBytes()).isZero();
+        assertThat(state.keyspace().usedBytes()).isZero();
     }
 
     @Test
@@ -98,30 +99,30 @@ class SlicedReplyTest {
         while (readings.getFirst().advance()) {
             run("LPUSH list more");
         }
-        while (keyspace.reclaim(1_000)) {
+        while (state.keyspace().reclaim(1_000)) {
             // What was held back.
         }
-        long before = keyspace.usedBytes();
+        long before = state.keyspace().usedBytes();
         for (int i = 0; i < 1_000; i++) {
             run("LSET list 2000 " + (100_000 + i));
         }
-        assertThat(keyspace.usedBytes() - before).isBetween(-20_000L, 20_000L);
+        assertThat(state.keyspace().usedBytes() - before).isBetween(-20_000L, 20_000L);
     }
 
     private void toggleView() {
         if (view == null && random.nextInt(500) == 0) {
-            view = keyspace.snapshot();
+            view = state.snapshot();
         } else if (view != null && random.nextInt(500) == 0) {
             view.close();
             view = null;
         }
-        keyspace.reclaim(20);
+        state.keyspace().reclaim(20);
     }
 
     private void begin(String read, List<Reading> into) {
         String whole = run(read);
         RespWriter reply = new RespWriter(1024);
-        Call call = Commands.call(keyspace, args(read), reply);
+        Call call = Commands.call(state, args(read), reply);
         body(call).run(call.next(0, 1).sliced(true));
         SlicedReply rest = call.takeRest();
         if (rest != null) {
@@ -162,7 +163,7 @@ class SlicedReplyTest {
 
     private String run(String line) {
         RespWriter reply = new RespWriter(1024);
-        Call call = Commands.call(keyspace, args(line), reply);
+        Call call = Commands.call(state, args(line), reply);
         body(call).run(call.next(0, random.nextLong()));
         assertThat(call.takeRest()).isNull();
         return text(reply);

@@ -3,14 +3,15 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Seed;
@@ -36,40 +37,40 @@ class StreamStateTest {
 
     @Test
     void a_snapshot_shows_what_was_there_when_it_was_taken() {
-        try (Keyspace one = keyspace();
-                Keyspace other = keyspace()) {
+        try (ReplicaState one = state();
+                ReplicaState other = state()) {
             RandomStreamCommands commands = new RandomStreamCommands(seed);
             for (int round = 0; round < ROUNDS; round++) {
                 List<List<String>> requests = next(commands);
-                try (Snapshot snapshot = one.snapshot()) {
+                try (StateSnapshot snapshot = one.snapshot()) {
                     run(one, requests, round);
-                    assertThat(StateDigest.of(snapshot)).as("seed %d", seed).isEqualTo(digest(other));
+                    assertThat(snapshot.digest()).as("seed %d", seed).isEqualTo(digest(other));
                 }
                 run(other, requests, round);
                 assertThat(digest(one)).as("seed %d", seed).isEqualTo(digest(other));
             }
-            one.clear();
-            while (one.reclaim(10)) {}
-            assertThat(one.space().heapBytes()).as("seed %d", seed).isZero();
-            assertThat(one.heldBytes()).as("seed %d", seed).isZero();
+            one.keyspace().clear();
+            while (one.keyspace().reclaim(10)) {}
+            assertThat(one.keyspace().space().heapBytes()).as("seed %d", seed).isZero();
+            assertThat(one.keyspace().heldBytes()).as("seed %d", seed).isZero();
         }
     }
 
     @Test
     void a_replica_that_was_restored_goes_on_like_one_that_was_not() throws IOException {
-        Keyspace restored = keyspace();
-        try (Keyspace one = keyspace()) {
+        ReplicaState restored = state();
+        try (ReplicaState one = state()) {
             RandomStreamCommands commands = new RandomStreamCommands(seed);
             for (int round = 0; round < ROUNDS; round++) {
                 List<List<String>> requests = next(commands);
                 assertThat(run(restored, requests, round)).as("seed %d", seed).isEqualTo(run(one, requests, round));
                 restored.close();
-                restored = keyspace();
+                restored = state();
                 Path file = directory.resolve("dump" + round);
-                try (Snapshot snapshot = one.snapshot()) {
-                    RdbWriter.save(snapshot, file, RdbSaveOptions.plain(1, 1));
+                try (StateSnapshot snapshot = one.snapshot()) {
+                    RdbWriter.save(snapshot.data(), file, RdbSaveOptions.plain(1, 1));
                 }
-                RdbReader.load(file, restored, new Nobody());
+                RdbReader.load(file, restored.keyspace(), new Nobody());
                 assertThat(digest(restored)).as("seed %d", seed).isEqualTo(digest(one));
             }
         } finally {
@@ -85,10 +86,10 @@ class StreamStateTest {
         public void moved(long bytes, long keys) {}
     }
 
-    private static Keyspace keyspace() {
-        Keyspace keyspace = new Keyspace(1, 1L << 30, true);
-        keyspace.limits(LIMITS);
-        return keyspace;
+    private static ReplicaState state() {
+        ReplicaState state = new ReplicaState(new Keyspace(1, 1L << 30, true));
+        state.keyspace().limits(LIMITS);
+        return state;
     }
 
     private static List<List<String>> next(RandomStreamCommands commands) {
@@ -100,26 +101,26 @@ class StreamStateTest {
     }
 
     /** Runs requests at a moment that the round tells; returns what they replied. */
-    private static List<String> run(Keyspace keyspace, List<List<String>> requests, int round) {
+    private static List<String> run(ReplicaState state, List<List<String>> requests, int round) {
         List<String> replies = new ArrayList<>();
         RespWriter reply = new RespWriter(1024);
         for (int i = 0; i < requests.size(); i++) {
             long now = 1_767_225_600_000L + round * 10_000L + i;
-            keyspace.time(now, now);
+            state.keyspace().time(now, now);
             Args args = Args.of(requests.get(i).toArray(new String[0]));
             Command command = Commands.TABLE.find(args);
-            if (command != null && command.spec().accepts(args.count()) && !command.rejectIfNotOwned()) {
+            if (command != null && command.spec().accepts(args.count()) && !command.isServedElsewhere()) {
                 reply.reset();
-                command.body().run(Commands.call(keyspace, args, reply).next(0, i));
+                command.body().run(Commands.call(state, args, reply).next(0, i));
                 replies.add(Arrays.toString(reply.copy()));
             }
         }
         return replies;
     }
 
-    private static StateDigest digest(Keyspace keyspace) {
-        try (Snapshot snapshot = keyspace.snapshot()) {
-            return StateDigest.of(snapshot);
+    private static DataDigest digest(ReplicaState state) {
+        try (StateSnapshot snapshot = state.snapshot()) {
+            return snapshot.digest();
         }
     }
 }

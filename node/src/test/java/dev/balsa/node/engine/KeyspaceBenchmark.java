@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.balsa.node.engine.memory.AddressSpace;
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -45,8 +47,8 @@ public class KeyspaceBenchmark {
     private static final byte[] NO_GROUP = {};
     private static final long HOUR_MILLIS = 3_600_000;
 
-    private final Keyspace keyspace = new Keyspace(1, 4L << 30);
-    private final Database db = keyspace.database(0);
+    private final ReplicaState state = new ReplicaState(1, 4L << 30);
+    private final Database db = state.keyspace().database(0);
     private final Slabs slabs = new Slabs(1L << 30, false);
     private final AddressSpace space = AddressSpace.reserve(1L << 20);
     private final int[] blobs = new int[4096];
@@ -61,14 +63,14 @@ public class KeyspaceBenchmark {
 
     @Setup
     public void fill() {
-        keyspace.time(1, 1);
+        state.keyspace().time(1, 1);
         keys = new byte[KEYS][];
         for (int i = 0; i < KEYS; i++) {
             keys[i] = String.format(Locale.ROOT, "key:%012d", i).getBytes(US_ASCII);
             set(keys[i], i % 2 == 0 ? 0 : HOUR_MILLIS + i);
         }
         for (int i = 0; i < WAITING; i++) {
-            keyspace.waiters().add(0,
+            state.waiters().add(0,
                     new Waiters.BlockRequest(Waiters.Kind.LIST, NO_GROUP, List.of(keys[i]), HOUR_MILLIS + i, keys[i]));
         }
         for (int i = 0; i < blobs.length; i++) {
@@ -78,7 +80,7 @@ public class KeyspaceBenchmark {
 
     @TearDown
     public void close() {
-        keyspace.close();
+        state.close();
         slabs.close();
         space.close();
     }
@@ -126,15 +128,15 @@ public class KeyspaceBenchmark {
     @Benchmark
     public void watchAndLeave() {
         byte[] key = any();
-        long id = keyspace.marks().watch(0, key, 0, key.length, 0, 1);
-        keyspace.marks().leave(0, key, 0, key.length, id);
+        long id = state.marks().watch(0, key, 0, key.length, 0, 1);
+        state.marks().leave(0, key, 0, key.length, id);
     }
 
     /** As one of {@link #WAITING} clients, each at a list of its own. */
     @Benchmark
     public void waitAndLeave() {
         byte[] key = any();
-        Waiters waiters = keyspace.waiters();
+        Waiters waiters = state.waiters();
         waiters.add(0, new Waiters.BlockRequest(Waiters.Kind.LIST, NO_GROUP, List.of(key), HOUR_MILLIS, key));
         Waiters.Key place = new Waiters.Key(0, ByteBuffer.wrap(key));
         waiters.remove(waiters.queue(place, waiters.topics(place).getFirst()).getLast());

@@ -41,9 +41,9 @@ class ListsTest {
             for (int i = 0; i < 500; i++) {
                 change(random, i);
             }
-            StateDigest now = digest();
+            DataDigest now = digest();
             Snapshot view = keyspace.snapshot();
-            CompletableFuture<StateDigest> seen = CompletableFuture.supplyAsync(() -> read(view), reader);
+            CompletableFuture<DataDigest> seen = CompletableFuture.supplyAsync(() -> read(view), reader);
             for (int i = 0; i < 200 || !seen.isDone(); i++) {
                 change(random, i);
             }
@@ -140,14 +140,14 @@ class ListsTest {
         return keyspace.usedBytes() - keyspace.large().usedBytes() - db.tableBytes();
     }
 
-    private StateDigest digest() {
+    private DataDigest digest() {
         Snapshot snapshot = keyspace.snapshot();
         return read(snapshot);
     }
 
-    private static StateDigest read(Snapshot snapshot) {
+    private static DataDigest read(Snapshot snapshot) {
         try (snapshot) {
-            return StateDigest.of(snapshot);
+            return DataDigest.of(snapshot);
         }
     }
 

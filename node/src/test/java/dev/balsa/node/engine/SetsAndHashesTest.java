@@ -402,9 +402,9 @@ class SetsAndHashesTest {
         return all;
     }
 
-    private static StateDigest digest(Keyspace keyspace) {
+    private static DataDigest digest(Keyspace keyspace) {
         try (Snapshot snapshot = keyspace.snapshot()) {
-            return StateDigest.of(snapshot);
+            return DataDigest.of(snapshot);
         }
     }
 

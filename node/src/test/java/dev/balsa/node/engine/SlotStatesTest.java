@@ -2,8 +2,8 @@ package dev.balsa.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.state.SlotStates;
-import dev.balsa.node.engine.state.SlotStates.Outcome;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.SlotStates.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -37,15 +37,15 @@ class SortedSetSnapshotTest {
         }
         int written = 0;
         for (int round = 0; round < 15; round++) {
-            StateDigest expected;
+            DataDigest expected;
             try (Snapshot snapshot = keyspace.snapshot()) {
-                expected = StateDigest.of(snapshot);
+                expected = DataDigest.of(snapshot);
             }
             Snapshot snapshot = keyspace.snapshot();
-            CompletableFuture<StateDigest> seen = CompletableFuture.supplyAsync(
+            CompletableFuture<DataDigest> seen = CompletableFuture.supplyAsync(
                     () -> {
                         try (snapshot) {
-                            return StateDigest.of(snapshot);
+                            return DataDigest.of(snapshot);
                         }
                     },
                     reader);

@@ -25,7 +25,7 @@ class AdminBackendTest {
                 // BALSA is what the front and the log say to each other; of scripts any group tells.
                 boolean elsewhere = List.of("BALSA", "FUNCTION", "SCRIPT").contains(container);
                 if (!elsewhere
-                        && !sub.rejectIfNotOwned()
+                        && !sub.isServedElsewhere()
                         && sub.spec().keySpecs().isEmpty()
                         && !sub.spec().isWrite()) {
                     containers.add(container);

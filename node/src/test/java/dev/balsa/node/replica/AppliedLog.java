@@ -1,7 +1,8 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.DefaultEventLoop;
@@ -17,18 +18,18 @@ final class AppliedLog implements AfterEachCallback {
     private final int databases;
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final EntryRunner runner;
-    private Keyspace keyspace;
+    private ReplicaState state;
     private long index;
 
     AppliedLog(int databases) {
         this.databases = databases;
-        keyspace = new Keyspace(databases, MEMORY_BYTES, true);
-        runner = new EntryRunner(keyspace, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+        state = new ReplicaState(new Keyspace(databases, MEMORY_BYTES, true));
+        runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
     }
 
     /** As all entries so far have left it. */
-    Keyspace keyspace() {
-        return keyspace;
+    ReplicaState state() {
+        return state;
     }
 
     /** The next entry, with the log's time at which it was written. */
@@ -43,18 +44,22 @@ final class AppliedLog implements AfterEachCallback {
 
     /** Goes on with what a snapshot has kept, as after a restart. */
     void restart(Path directory) throws IOException {
-        try (Snapshot view = keyspace.snapshot()) {
+        try (StateSnapshot view = state.snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
         }
-        Keyspace restored = new Keyspace(databases, MEMORY_BYTES, true);
+        ReplicaState restored = new ReplicaState(new Keyspace(databases, MEMORY_BYTES, true));
         runner.restore(restored, index, SnapshotFiles.load(directory, restored));
-        keyspace.close();
-        keyspace = restored;
+        state.close();
+        state = restored;
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        keyspace.close();
+        state.close();
         var _ = loop.shutdownGracefully();
+    }
+
+    Keyspace keyspace() {
+        return state.keyspace();
     }
 }

@@ -3,7 +3,7 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
@@ -28,20 +28,20 @@ class EntrySemanticsTest {
         batch.addWrite(request(write), write);
         batch.as72();
         ByteBuffer entry = batch.finish(1, 1);
-        try (Keyspace leader = new Keyspace(1, 1 << 30); Keyspace follower = new Keyspace(1, 1 << 30)) {
+        try (ReplicaState leader = new ReplicaState(1, 1 << 30); ReplicaState follower = new ReplicaState(1, 1 << 30)) {
             EntryRunner runner = runner(leader);
             runner.beginEntry(1, entry.duplicate());
             assertThat(runner.read(request(read), read, 1)).isTrue();
             runner.apply(1, batch);
             runner(follower).apply(1, 1, entry.duplicate());
 
-            assertThat(leader.database(0).size()).isEqualTo(follower.database(0).size());
+            assertThat(leader.keyspace().database(0).size()).isEqualTo(follower.keyspace().database(0).size());
             assertThat(outcomes.getLast()).startsWith("-ERR");
         }
     }
 
-    private EntryRunner runner(Keyspace keyspace) {
-        return new EntryRunner(keyspace, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+    private EntryRunner runner(ReplicaState state) {
+        return new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
     }
 
     private Request request(Args args) {

@@ -3,11 +3,12 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.RandomRequests;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.DefaultEventLoop;
@@ -60,10 +61,10 @@ public final class FailingReplicas {
     }
 
     private void apply(int entries) throws IOException {
-        EntryRunner first = runner(new Keyspace(16, 1L << 30, true));
-        EntryRunner second = runner(new Keyspace(16, 1L << 30, true));
-        EntryRunner third = runner(new Keyspace(16, 1L << 30, true));
-        Snapshot view = null;
+        EntryRunner first = runner(new ReplicaState(new Keyspace(16, 1L << 30, true)));
+        EntryRunner second = runner(new ReplicaState(new Keyspace(16, 1L << 30, true)));
+        EntryRunner third = runner(new ReplicaState(new Keyspace(16, 1L << 30, true)));
+        StateSnapshot view = null;
         for (int index = 1; index <= entries; index++) {
             log.add(entry());
             apply(first, index);
@@ -80,7 +81,7 @@ public final class FailingReplicas {
                 compare("with snapshots", index, first, second);
                 compare("restored", index, first, third);
                 if (random.nextBoolean()) {
-                    view = second.keyspace().snapshot();
+                    view = second.state().snapshot();
                 }
                 if (random.nextInt(3) == 0) {
                     third = restored(third, index);
@@ -88,7 +89,7 @@ public final class FailingReplicas {
                 }
             }
         }
-        EntryRunner again = runner(new Keyspace(16, 1L << 30, true));
+        EntryRunner again = runner(new ReplicaState(new Keyspace(16, 1L << 30, true)));
         for (int index = 1; index <= entries; index++) {
             apply(again, index);
         }
@@ -98,13 +99,13 @@ public final class FailingReplicas {
         }
     }
 
-    private EntryRunner runner(Keyspace keyspace) {
+    private EntryRunner runner(ReplicaState state) {
         EncodingLimits limits = EncodingLimits.DEFAULT;
         for (String directive : EncodingLimits.DIRECTIVES) {
             limits = directive.endsWith("entries") ? limits.with(directive, 6) : limits;
         }
-        keyspace.limits(limits);
-        return new EntryRunner(keyspace, new LongReplies(loop), (request, args, took) -> {}, () -> 0);
+        state.keyspace().limits(limits);
+        return new EntryRunner(state, new LongReplies(loop), (request, args, took) -> {}, () -> 0);
     }
 
     private Entry entry() {
@@ -156,12 +157,12 @@ public final class FailingReplicas {
 
     private EntryRunner restored(EntryRunner of, int index) throws IOException {
         Path file = Files.createTempDirectory(directory, "snapshot");
-        try (Snapshot view = of.keyspace().snapshot()) {
+        try (StateSnapshot view = of.state().snapshot()) {
             SnapshotFiles.write(file, view, new SnapshotFiles.SaveOptions(nowMillis, 0, false, Long.MAX_VALUE));
         }
         of.keyspace().close();
-        EntryRunner next = runner(new Keyspace(16, 1L << 30, true));
-        Keyspace loaded = new Keyspace(16, 1L << 30, true);
+        EntryRunner next = runner(new ReplicaState(new Keyspace(16, 1L << 30, true)));
+        ReplicaState loaded = new ReplicaState(new Keyspace(16, 1L << 30, true));
         long time = SnapshotFiles.load(file, loaded);
         next.keyspace().close();
         next.restore(loaded, index, time);
@@ -181,8 +182,8 @@ public final class FailingReplicas {
 
     private static Map<String, String> content(EntryRunner runner) {
         Map<String, String> keys = new TreeMap<>();
-        try (Snapshot view = runner.keyspace().snapshot()) {
-            view.forEach((database, entry) -> {
+        try (StateSnapshot view = runner.state().snapshot()) {
+            view.data().forEach((database, entry) -> {
                 byte[] key = entry.segment().asSlice(entry.keyOffset(), entry.keyLength()).toArray(ValueLayout.JAVA_BYTE);
                 keys.put(database + " " + new String(key, StandardCharsets.ISO_8859_1),
                         entry.expireAtMillis() + " "
@@ -192,9 +193,9 @@ public final class FailingReplicas {
         return keys;
     }
 
-    private static StateDigest digest(EntryRunner runner) {
-        try (Snapshot view = runner.keyspace().snapshot()) {
-            return StateDigest.of(view);
+    private static DataDigest digest(EntryRunner runner) {
+        try (StateSnapshot view = runner.state().snapshot()) {
+            return view.digest();
         }
     }
 }

@@ -3,9 +3,9 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.MemberFormats;
@@ -19,16 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts store what every member of their group would store, also one of an older version. */
 class FeatureGateTest extends LoopSteps {
-    private static final MemberFormats OLD = new MemberFormats(EntryHeader.READS_PARTS, true);
-    private static final MemberFormats NEW = new MemberFormats(EntryHeader.READS_LARGE_MOVES, true);
-    private static final MemberFormats NOT_HEARD = new MemberFormats(EntryHeader.READS, false);
+    private static final MemberFormats OLD = new MemberFormats(Feature.LONG_COMMANDS.format(), true);
+    private static final MemberFormats NEW = new MemberFormats(Feature.LARGE_VALUE_MIGRATION.format(), true);
+    private static final MemberFormats NOT_HEARD = new MemberFormats(Feature.NEWEST_FORMAT, false);
 
     private final SlotGroup group = new SlotGroup("g0",
             new SlotGroupConfig(
                     16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
             loop, new Surroundings(System::currentTimeMillis),
             new EntryRunner(
-                    new Keyspace(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime),
+                    new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime),
             42);
 
     @AfterEach
@@ -56,10 +56,10 @@ class FeatureGateTest extends LoopSteps {
         stored();
         leadAgain(NOT_HEARD);
         stored();
-        assertThat(group.keyspace().scripts().isLevel3()).isFalse();
+        assertThat(group.state().features().contains(Feature.LEVEL_3)).isFalse();
 
         // The leader notices by itself, and records it without a client's write.
-        onLoop(() -> raft.formats = new MemberFormats(EntryHeader.READS_LEVEL_3, true));
+        onLoop(() -> raft.formats = new MemberFormats(Feature.LEVEL_3.format(), true));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         onLoop(() -> {
             ScriptedRaft.Proposed next = raft.proposed.remove();
@@ -68,7 +68,7 @@ class FeatureGateTest extends LoopSteps {
         leadAgain(NOT_HEARD);
         submit(Args.of("INCREX", "n"));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
-        assertThat(group.keyspace().scripts().isLevel3()).isTrue();
+        assertThat(group.state().features().contains(Feature.LEVEL_3)).isTrue();
     }
 
     @Test
@@ -85,21 +85,21 @@ class FeatureGateTest extends LoopSteps {
         lead(group);
         assertThat(stored()).isEqualTo("0.1");
         onLoop(() -> {
-            try (Snapshot view = group.keyspace().snapshot()) {
+            try (StateSnapshot view = group.state().snapshot()) {
                 SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        try (Keyspace restored = new Keyspace(16, 1 << 30)) {
+        try (ReplicaState restored = new ReplicaState(16, 1 << 30)) {
             SnapshotFiles.load(directory, restored);
-            assertThat(restored.scripts().seenAs72()).isTrue();
+            assertThat(restored.features().contains(Feature.REDIS_7_2_EFFECTS)).isTrue();
         }
     }
 
     @Test
     void no_server_is_followed_as_long_as_a_member_would_pass_over_its_changes() {
-        raft.formats = new MemberFormats(EntryHeader.READS_AS_7_2, true);
+        raft.formats = new MemberFormats(Feature.REDIS_7_2_EFFECTS.format(), true);
         lead(group);
         Args follow = Args.of("BALSA", "FOLLOW", "k", "WHERE");
         submit(follow);
@@ -112,7 +112,7 @@ class FeatureGateTest extends LoopSteps {
 
     @Test
     void no_write_has_a_number_as_long_as_a_member_would_stop_at_it() {
-        raft.formats = new MemberFormats(EntryHeader.READS_SLOTS, true);
+        raft.formats = new MemberFormats(Feature.SLOT_MIGRATION.format(), true);
         lead(group);
         Args open = Args.of("BALSA", "SENDER", "OPEN", "7", "2");
         submit(open);
@@ -125,7 +125,7 @@ class FeatureGateTest extends LoopSteps {
 
     @Test
     void no_key_is_lent_as_long_as_a_member_would_pass_over_it() {
-        raft.formats = new MemberFormats(EntryHeader.READS_SESSIONS, true);
+        raft.formats = new MemberFormats(Feature.SESSIONS.format(), true);
         lead(group);
         Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");
         submit(lend);

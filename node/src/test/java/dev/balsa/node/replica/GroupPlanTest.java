@@ -2,8 +2,8 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ final class GroupPlanTest {
     }
 
     private ClusterSpec inForce() {
-        return log.keyspace().cluster().groups();
+        return log.state().cluster().groups();
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
-import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.MemberFormats;
@@ -68,12 +68,12 @@ class LongWritesTest extends LoopSteps {
         commit();
         awaitProposed();
         commit();
-        try (Snapshot view = follower.keyspace().snapshot()) {
+        try (StateSnapshot view = follower.state().snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, false, 1L << 40));
         }
         String middle = digest(group.runner());
         assertThat(digest(follower)).isEqualTo(middle);
-        Keyspace restored = new Keyspace(16, 1 << 30);
+        ReplicaState restored = new ReplicaState(16, 1 << 30);
         long millis = SnapshotFiles.load(directory, restored);
         follower.keyspace().close();
         follower.restore(restored, index, millis);
@@ -94,12 +94,12 @@ class LongWritesTest extends LoopSteps {
         onLoop(group::leaderStop);
         assertThat(answers).containsExactly("not executed SET long");
         raft.proposed.clear();
-        assertThat(group.keyspace().longCommand().isEmpty()).isFalse();
+        assertThat(group.state().longCommand().isEmpty()).isFalse();
         term++;
         onLoop(group::leaderStart);
         awaitProposed();
         commit();
-        assertThat(group.keyspace().longCommand().isEmpty()).isTrue();
+        assertThat(group.state().longCommand().isEmpty()).isTrue();
         assertThat(digest(follower)).isEqualTo(digest(group.runner()));
         assertThat(value(follower, "long")).isZero();
     }
@@ -133,13 +133,13 @@ class LongWritesTest extends LoopSteps {
 
     @Test
     void who_does_not_answer_counts_once_parts_were_used() {
-        raft.formats = new MemberFormats(EntryHeader.READS, false);
+        raft.formats = new MemberFormats(Feature.NEWEST_FORMAT, false);
         onLoop(() -> write("SET", "long", LONG));
         awaitProposed();
         assertThat(raft.proposed.element().entry().remaining()).isGreaterThan(LONG.length());
         commit();
         onLoop(() -> {
-            group.keyspace().longCommand().begin(1, 1);
+            group.state().longCommand().begin(1, 1);
             group.leaderStop();
             group.leaderStart();
         });
@@ -154,7 +154,7 @@ class LongWritesTest extends LoopSteps {
 
     private EntryRunner runner() {
         return new EntryRunner(
-                new Keyspace(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime);
+                new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime);
     }
 
     private void write(String... words) {
@@ -177,8 +177,8 @@ class LongWritesTest extends LoopSteps {
     /** On the loop, which goes on freeing what the group has let go. */
     private String digest(EntryRunner of) {
         return loop.submit(() -> {
-            try (Snapshot view = of.keyspace().snapshot()) {
-                return StateDigest.of(view).toString();
+            try (StateSnapshot view = of.state().snapshot()) {
+                return view.digest().toString();
             }
         }).syncUninterruptibly().getNow();
     }

@@ -37,14 +37,14 @@ final class MapCommandTest {
     }
 
     private ClusterMap inForce() {
-        return ClusterMapCodec.decode(log.keyspace().cluster().map().bytes());
+        return ClusterMapCodec.decode(log.state().cluster().map().bytes());
     }
 
     @Test
     void only_the_next_map_counts() {
         // That of the configurations has epoch 1.
         set(ClusterMapCodec.encode(map(3, ONE)));
-        assertThat(log.keyspace().cluster().map().epoch()).isZero();
+        assertThat(log.state().cluster().map().epoch()).isZero();
         set(ClusterMapCodec.encode(map(2, ONE, TWO)));
         set(ClusterMapCodec.encode(map(2, TWO)));
         assertThat(inForce()).isEqualTo(map(2, ONE, TWO));

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.DefaultEventLoop;
@@ -32,13 +33,13 @@ final class MovingSlotsTest {
     Path directory = Path.of("");
 
     private final class Group {
-        final Keyspace keyspace = new Keyspace(2, 1L << 30, true);
+        final ReplicaState state = new ReplicaState(new Keyspace(2, 1L << 30, true));
         final EntryRunner runner =
-                new EntryRunner(keyspace, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
+                new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
         long index;
 
         void apply(String... commands) {
-            applyUnder(keyspace.slots().version(), commands);
+            applyUnder(state.slots().version(), commands);
         }
 
         /** @param version of the slots that the leader knew when it took the commands */
@@ -55,12 +56,12 @@ final class MovingSlotsTest {
         }
 
         long size() {
-            return keyspace.database(0).size();
+            return state.keyspace().database(0).size();
         }
 
         String get(String key) {
             byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
-            Database database = keyspace.database(0);
+            Database database = state.keyspace().database(0);
             int ref = database.find(bytes, 0, bytes.length);
             return ref == Keyspace.MISSING ? "" : Long.toString(database.integer(ref));
         }
@@ -68,8 +69,8 @@ final class MovingSlotsTest {
 
     @AfterEach
     void close() {
-        source.keyspace.close();
-        target.keyspace.close();
+        source.state.close();
+        target.state.close();
         var _ = loop.shutdownGracefully();
     }
 
@@ -83,13 +84,13 @@ final class MovingSlotsTest {
         source.apply("BALSA SLOTS ORDER 0-16383 1 " + SLOT);
         target.apply(0, List.of(Args.of("BALSA", "SLOTIN", "TAKE", "", "0", "7", "1", SLOT)));
         byte[] key = bytes("a");
-        Database from = source.keyspace.database(0);
+        Database from = source.state.keyspace().database(0);
         List<byte[]> put = new ArrayList<>();
         for (String word : "BALSA SLOTIN PUT 0 7 1 0 a 0".split(" ", -1)) {
             put.add(bytes(word));
         }
         put.add(DumpPayload.dump(from, from.find(key, 0, key.length)));
-        target.apply(target.keyspace.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+        target.apply(target.state.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
     }
 
     @Test
@@ -101,17 +102,17 @@ final class MovingSlotsTest {
         source.apply("BALSA SLOTS GIVEN 7");
         assertThat(source.size()).isEqualTo(1);
         assertThat(target.get("a")).isEqualTo("1");
-        assertThat(target.keyspace.marks().nextId()).isEqualTo(5);
-        while (source.keyspace.reclaim(10)) {
+        assertThat(target.state.marks().nextId()).isEqualTo(5);
+        while (source.state.keyspace().reclaim(10)) {
             assertThat(source.size()).isEqualTo(1);
         }
-        assertThat(source.keyspace.slots().orders()).isEmpty();
+        assertThat(source.state.slots().orders()).isEmpty();
     }
 
     @Test
     void what_comes_behind_the_fence_is_left_out_whoever_took_it_before() {
         copy();
-        int before = source.keyspace.slots().version();
+        int before = source.state.slots().version();
         source.apply("BALSA SLOTS FENCE 7 1 " + SLOT, "SET a 3", "SET b 3");
         source.applyUnder(before, "SET a 4", "FLUSHALL", "SET b 4", "BALSA EXEC 0 0 3 SET b 5 0 3 SET a 5");
         assertThat(source.get("a")).isEqualTo("1");
@@ -126,7 +127,7 @@ final class MovingSlotsTest {
     void a_flush_voids_what_is_coming() {
         copy();
         target.apply("FLUSHALL", "BALSA SLOTS OWN 0 7 2 5 1000");
-        assertThat(target.keyspace.slots().held().isEmpty()).isTrue();
+        assertThat(target.state.slots().held().isEmpty()).isTrue();
     }
 
     @Test
@@ -134,29 +135,29 @@ final class MovingSlotsTest {
         copy();
         source.apply("BALSA SLOTS FENCE 7 1 " + SLOT);
         for (Group group : List.of(source, target)) {
-            try (Snapshot view = group.keyspace.snapshot()) {
+            try (StateSnapshot view = group.state.snapshot()) {
                 SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
             }
-            try (Keyspace restored = new Keyspace(2, 1L << 30, true)) {
-                restored.time(SnapshotFiles.load(directory, restored), 1_000);
-                assertThat(digest(restored)).isEqualTo(digest(group.keyspace));
-                assertThat(restored.slots().toBytes()).isEqualTo(group.keyspace.slots().toBytes());
+            try (ReplicaState restored = new ReplicaState(new Keyspace(2, 1L << 30, true))) {
+                restored.keyspace().time(SnapshotFiles.load(directory, restored), 1_000);
+                assertThat(digest(restored)).isEqualTo(digest(group.state));
+                assertThat(restored.slots().toBytes()).isEqualTo(group.state.slots().toBytes());
             }
         }
     }
 
-    private static String digest(Keyspace keyspace) {
-        try (Snapshot view = keyspace.snapshot()) {
-            return StateDigest.of(view).toString();
+    private static String digest(ReplicaState state) {
+        try (StateSnapshot view = state.snapshot()) {
+            return view.digest().toString();
         }
     }
 
     @Test
     void without_moves_a_snapshot_says_nothing_of_slots() {
         source.apply("SET a 1");
-        try (Snapshot view = source.keyspace.snapshot()) {
-            assertThat(view.slots()).isEmpty();
+        try (StateSnapshot view = source.state.snapshot()) {
+            assertThat(view.section(SlotStates.FIELD)).isEmpty();
         }
-        assertThat(source.keyspace.slots().holds(Integer.parseInt(SLOT))).isTrue();
+        assertThat(source.state.slots().holds(Integer.parseInt(SLOT))).isTrue();
     }
 }

@@ -3,14 +3,15 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.apply.UserRights;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.Scripting;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
@@ -63,13 +64,13 @@ class ReleasedBytesTest {
 
     private List<String> play(List<String> scenario) throws IOException {
         List<String> lines = new ArrayList<>(scenario.subList(0, 1));
-        try (Keyspace keyspace = keyspace()) {
-            keyspace.time(NOW_MILLIS, NOW_MILLIS);
+        try (ReplicaState state = state()) {
+            state.keyspace().time(NOW_MILLIS, NOW_MILLIS);
             Map<String, String> before = Map.of();
             for (String request : scenario.stream().filter(line -> line.startsWith("> ")).toList()) {
                 lines.add(request);
-                lines.add("< " + run(keyspace, request.substring(2)));
-                Map<String, String> after = sections(keyspace);
+                lines.add("< " + run(state, request.substring(2)));
+                Map<String, String> after = sections(state);
                 Set<String> names = new TreeSet<>(after.keySet());
                 names.addAll(before.keySet());
                 for (String name : names) {
@@ -77,9 +78,9 @@ class ReleasedBytesTest {
                         lines.add("= " + name + " " + after.getOrDefault(name, "(removed)"));
                     }
                 }
-                try (Keyspace loaded = keyspace()) {
+                try (ReplicaState loaded = state()) {
                     long millis = SnapshotFiles.load(directory, loaded);
-                    loaded.time(millis, millis);
+                    loaded.keyspace().time(millis, millis);
                     assertThat(sections(loaded)).as("loaded after %s", request).isEqualTo(after);
                 }
                 before = after;
@@ -88,11 +89,11 @@ class ReleasedBytesTest {
         return lines;
     }
 
-    private static Keyspace keyspace() {
-        return new Keyspace(16, 1L << 30);
+    private static ReplicaState state() {
+        return new ReplicaState(16, 1L << 30);
     }
 
-    private static String run(Keyspace keyspace, String request) {
+    private static String run(ReplicaState state, String request) {
         Args args = Args.of(Arrays.stream(request.split(" ", -1))
                 .map(word -> URLDecoder.decode(word, StandardCharsets.ISO_8859_1)).toArray(String[]::new));
         Command command = Objects.requireNonNull(Commands.TABLE.find(args), request);
@@ -106,20 +107,20 @@ class ReleasedBytesTest {
                 return new UserRights().of(user, rules);
             }
         });
-        Call call = new Call(keyspace, args, reply, scripting).next(0, 1);
+        Call call = new Call(state, args, reply, scripting).next(0, 1);
         command.run(command.spec().isWrite() ? call.mayWait() : call);
         Waiters.BlockRequest wish = call.blockRequest();
-        return wish == null ? encode(reply.copy()) : "(waiter " + keyspace.waiters().add(0, wish) + ")";
+        return wish == null ? encode(reply.copy()) : "(waiter " + state.waiters().add(0, wish) + ")";
     }
 
     /** Writes a snapshot and returns Balsa's own fields. */
-    private Map<String, String> sections(Keyspace keyspace) throws IOException {
-        try (Snapshot view = keyspace.snapshot()) {
+    private Map<String, String> sections(ReplicaState state) throws IOException {
+        try (StateSnapshot view = state.snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(NOW_MILLIS, 0, false, Long.MAX_VALUE));
         }
         Map<String, String> fields = new TreeMap<>();
-        try (Keyspace scratch = keyspace()) {
-            RdbReader.load(directory.resolve(SnapshotFiles.FILE), scratch, new RdbListener() {
+        try (ReplicaState scratch = state()) {
+            RdbReader.load(directory.resolve(SnapshotFiles.FILE), scratch.keyspace(), new RdbListener() {
                 @Override
                 public void field(String name, byte[] value) {
                     if (name.startsWith("balsa-")) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -142,7 +143,7 @@ class ScriptWatchTest extends LoopSteps {
                         16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
                 loop, new Impatient(),
                 new EntryRunner(
-                        new Keyspace(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime,
+                        new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime,
                         new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1)), new Talkative())),
                 42);
     }
@@ -217,7 +218,7 @@ class ScriptWatchTest extends LoopSteps {
         Args args = Args.of("GET", "k");
         RespWriter reply = new RespWriter(256);
         onLoop(() -> Objects.requireNonNull(Commands.TABLE.find(args)).body()
-                .run(Commands.call(group.keyspace(), args, reply)));
+                .run(Commands.call(group.state(), args, reply)));
         return new String(reply.copy(), StandardCharsets.US_ASCII).lines().toList().getLast();
     }
 

@@ -1,6 +1,6 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.proto.log.EntryHeader;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.MemberFormats;
@@ -20,7 +20,7 @@ final class ScriptedRaft implements RaftGroup {
     final ArrayDeque<ReadDone> rounds = new ArrayDeque<>();
     boolean alone;
     /** The members stay below level 3, so that the leader proposes nothing by itself. */
-    MemberFormats formats = new MemberFormats(EntryHeader.READS_LEVEL_3 - 1, true);
+    MemberFormats formats = new MemberFormats(Feature.LEVEL_3.format() - 1, true);
 
     @Override
     public String name() {

@@ -3,8 +3,8 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a slot group promises about order, time and failures, with a log that commits when the test says so. */
 class SlotGroupTest extends LoopSteps {
-    private final Keyspace keyspace = new Keyspace(16, 1 << 30);
+    private final ReplicaState state = new ReplicaState(16, 1 << 30);
     private long wallMillis = 1_000_000;
     /** A clock that goes on by a millisecond whenever it is read. */
     private final AtomicLong nanos = new AtomicLong();
@@ -39,7 +39,7 @@ class SlotGroupTest extends LoopSteps {
         SlotGroupConfig config =
                 new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
         EntryRunner runner =
-                new EntryRunner(keyspace, new LongReplies(loop), (request, args, took) -> tookNanos.add(took), () -> nanos.addAndGet(1_000_000));
+                new EntryRunner(state, new LongReplies(loop), (request, args, took) -> tookNanos.add(took), () -> nanos.addAndGet(1_000_000));
         group = new SlotGroup("g0", config, loop, new Limited(), runner, 42);
         lead(group);
     }
@@ -48,7 +48,7 @@ class SlotGroupTest extends LoopSteps {
     void close() {
         onLoop(() -> {
             group.close();
-            keyspace.close();
+            state.close();
         });
     }
 
@@ -120,17 +120,17 @@ class SlotGroupTest extends LoopSteps {
             byte[] key = new byte[8];
             for (int i = 0; i < 200_000; i++) {
                 ByteBuffer.wrap(key).putLong(i);
-                keyspace.database(0).setInteger(key, 0, key.length, i, 0);
+                state.keyspace().database(0).setInteger(key, 0, key.length, i, 0);
             }
             write("FLUSHALL");
         });
         CompletableFuture<Long> leftWhenOthersRun = new CompletableFuture<>();
         loop.execute(() -> {
             applyNext();
-            var _ = loop.schedule(() -> leftWhenOthersRun.complete(keyspace.usedBytes()), 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(() -> leftWhenOthersRun.complete(state.keyspace().usedBytes()), 0, TimeUnit.NANOSECONDS);
         });
         assertThat(leftWhenOthersRun.get()).isPositive();
-        awaitOnLoop(() -> keyspace.usedBytes() == 0);
+        awaitOnLoop(() -> state.keyspace().usedBytes() == 0);
     }
 
     @Test
@@ -148,11 +148,11 @@ class SlotGroupTest extends LoopSteps {
         Request.Rest left = Objects.requireNonNull(rest);
         onLoop(() -> write("FLUSHALL"));
         commit();
-        awaitOnLoop(() -> keyspace.space().heapBytes() == 0);
-        assertThat(keyspace.space().deferredBytes()).isGreaterThan(5_000 * 10);
+        awaitOnLoop(() -> state.keyspace().space().heapBytes() == 0);
+        assertThat(state.keyspace().space().deferredBytes()).isGreaterThan(5_000 * 10);
         onLoop(left::cancel);
-        assertThat(keyspace.space().deferredBytes()).isZero();
-        awaitOnLoop(() -> keyspace.usedBytes() == 0);
+        assertThat(state.keyspace().space().deferredBytes()).isZero();
+        awaitOnLoop(() -> state.keyspace().usedBytes() == 0);
     }
 
     @Test
@@ -253,14 +253,14 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("SET", "a", "1", "PX", "100"));
         commit();
         // The index of deadlines knows a new one roughly until housekeeping has sorted it in.
-        awaitOnLoop(() -> keyspace.nextExpiryMillis() > wallMillis);
+        awaitOnLoop(() -> state.keyspace().nextExpiryMillis() > wallMillis);
         onLoop(group::tickIfDue);
         assertThat(raft.proposed).isEmpty();
         wallMillis += 2_000;
         onLoop(group::tickIfDue);
         assertThat(raft.proposed).hasSize(1);
         commit();
-        awaitOnLoop(() -> keyspace.database(0).size() == 0);
+        awaitOnLoop(() -> state.keyspace().database(0).size() == 0);
     }
 
     @Test
@@ -366,9 +366,9 @@ class SlotGroupTest extends LoopSteps {
         assertThat(raft.proposed).isEmpty();
         limits = limits.with("hash-max-listpack-entries", 7).with("list-max-listpack-size", -1);
         onLoop(group::shareSettings);
-        onLoop(() -> assertThat(keyspace.limits()).isEqualTo(EncodingLimits.DEFAULT));
+        onLoop(() -> assertThat(state.keyspace().limits()).isEqualTo(EncodingLimits.DEFAULT));
         commit();
-        onLoop(() -> assertThat(keyspace.limits()).isEqualTo(limits));
+        onLoop(() -> assertThat(state.keyspace().limits()).isEqualTo(limits));
         onLoop(group::leaderStop);
         limits = EncodingLimits.DEFAULT;
         onLoop(group::shareSettings);
@@ -384,7 +384,7 @@ class SlotGroupTest extends LoopSteps {
         while (!raft.proposed.isEmpty()) {
             commit();
         }
-        onLoop(() -> assertThat(keyspace.limits()).isEqualTo(EncodingLimits.DEFAULT));
+        onLoop(() -> assertThat(state.keyspace().limits()).isEqualTo(EncodingLimits.DEFAULT));
         onLoop(group::shareSettings);
         assertThat(raft.proposed).isEmpty();
     }
@@ -424,7 +424,7 @@ class SlotGroupTest extends LoopSteps {
         commit();
         assertThat(answers).containsExactly("+OK", "+OK", "+OK");
         onLoop(() -> {
-            assertThat(keyspace.database(0).size()).isEqualTo(1);
+            assertThat(state.keyspace().database(0).size()).isEqualTo(1);
             assertThat(group.runner().removals().evictedKeys()).isEqualTo(2);
         });
     }
@@ -439,7 +439,7 @@ class SlotGroupTest extends LoopSteps {
             }
         });
         commit();
-        onLoop(() -> maxMemoryBytes = keyspace.usedBytes() - 1500);
+        onLoop(() -> maxMemoryBytes = state.keyspace().usedBytes() - 1500);
         onLoop(() -> {
             for (int i = 0; i < 10; i++) {
                 write("APPEND", "k0", "1");
@@ -496,7 +496,7 @@ class SlotGroupTest extends LoopSteps {
 
         @Override
         public long overMemoryBytes() {
-            return maxMemoryBytes == 0 ? 0 : keyspace.usedBytes() - keyspace.leavingBytes() - maxMemoryBytes;
+            return maxMemoryBytes == 0 ? 0 : state.keyspace().usedBytes() - state.keyspace().leavingBytes() - maxMemoryBytes;
         }
 
         @Override

@@ -47,8 +47,8 @@ final class SourceTest {
         assertThat(integer(log.keyspace().database(1), "n")).isEqualTo(1);
         apply(1_002, "BALSA APPLY k " + ID + " 32 40 0 2 INCR n", "BALSA APPLY k other 31 40 0 2 INCR n");
         assertThat(integer(log.keyspace().database(0), "n")).isEqualTo(2);
-        assertThat(log.keyspace().source().streams().getFirst().offset()).isEqualTo(31);
-        assertThat(log.keyspace().source().streams().getFirst().database()).isEqualTo(1);
+        assertThat(log.state().source().streams().getFirst().offset()).isEqualTo(31);
+        assertThat(log.state().source().streams().getFirst().database()).isEqualTo(1);
     }
 
     @Test
@@ -56,7 +56,7 @@ final class SourceTest {
         apply(1_000, "BALSA FOLLOW k BEGIN - " + ID);
         apply(1_001, "BALSA APPLY k " + ID + " 0 10 0 3 SET n x 20 0 2 INCR n 30 0 3 SET m 1",
                 "BALSA APPLY k " + ID + " 10 20 0 2 MODULE.DO n", "BALSA APPLY k " + ID + " 10 20 7 3 SET a 1");
-        assertThat(log.keyspace().source().streams().getFirst().offset()).isEqualTo(10);
+        assertThat(log.state().source().streams().getFirst().offset()).isEqualTo(10);
         assertThat(find(log.keyspace().database(0), "m")).isEqualTo(Keyspace.MISSING);
     }
 
@@ -80,9 +80,9 @@ final class SourceTest {
         apply(1_000, "BALSA FOLLOW k BEGIN - " + ID, "SET a 1", "BALSA EXEC 0 0 3 SET a 1",
                 "EVAL redis.call('SET','a',1) 0", "BALSA FOLLOW k BEGIN - other");
         assertThat(log.keyspace().database(0).size()).isZero();
-        assertThat(log.keyspace().source().streams().getFirst().id()).isEqualTo(ID);
+        assertThat(log.state().source().streams().getFirst().id()).isEqualTo(ID);
         apply(1_001, "BALSA FOLLOW k MOVE " + ID + " 0 other 7", "BALSA FOLLOW k MOVE " + ID + " 0 other 7");
-        assertThat(log.keyspace().source().streams().getFirst().offset()).isEqualTo(7);
+        assertThat(log.state().source().streams().getFirst().offset()).isEqualTo(7);
     }
 
     @Test
@@ -99,9 +99,9 @@ final class SourceTest {
         assertThat(integer(log.keyspace().database(0), "bar")).isEqualTo(2);
         assertThat(find(log.keyspace().database(0), "foo")).isEqualTo(Keyspace.MISSING);
         assertThat(find(log.keyspace().database(0), "baz")).isNotEqualTo(Keyspace.MISSING);
-        assertThat(new String(log.keyspace().source().toBytes(), StandardCharsets.US_ASCII))
+        assertThat(new String(log.state().source().toBytes(), StandardCharsets.US_ASCII))
                 .isEqualTo("c@0-8191 510 0 b@8192-16383 90 0");
         apply(1_002, "BALSA FOLLOW k END b@8192-16383");
-        assertThat(log.keyspace().source().isFollowed()).isFalse();
+        assertThat(log.state().source().isFollowed()).isFalse();
     }
 }

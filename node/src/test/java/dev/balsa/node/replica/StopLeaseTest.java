@@ -2,7 +2,7 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.state.RestartLease;
+import dev.balsa.node.state.metadata.RestartLease;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class StopLeaseTest {
     }
 
     private RestartLease lease() {
-        return log.keyspace().cluster().stopLease();
+        return log.state().cluster().stopLease();
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.DefaultEventLoop;
@@ -16,9 +16,9 @@ class UnreadRepliesTest {
     private static final int READS = 30;
     private static final int ELEMENT_BYTES = 64 << 20;
 
-    private final Keyspace keyspace = new Keyspace(16, 1L << 30);
+    private final ReplicaState state = new ReplicaState(16, 1L << 30);
     private final EntryRunner runner = new EntryRunner(
-            keyspace, new LongReplies(new DefaultEventLoop()), (request, args, took) -> {}, () -> 0);
+            state, new LongReplies(new DefaultEventLoop()), (request, args, took) -> {}, () -> 0);
     private long index;
 
     @Test
@@ -31,7 +31,7 @@ class UnreadRepliesTest {
         words.addAll(List.of("0", "2", "INCR", "done"));
         apply(words.toArray(new String[0]));
         assertThat(done()).isEqualTo(1);
-        keyspace.close();
+        state.close();
     }
 
     @Test
@@ -39,7 +39,7 @@ class UnreadRepliesTest {
         apply("SETRANGE", "big", "" + (VALUE_BYTES - 1), "x");
         apply("EVAL", "redis.call('incr', 'done') redis.pcall('get', 'big') redis.call('incr', 'done')", "0");
         assertThat(done()).isEqualTo(1);
-        keyspace.close();
+        state.close();
     }
 
     @Test
@@ -47,7 +47,7 @@ class UnreadRepliesTest {
         apply("SETRANGE", "big", "" + (500 << 20), "x");
         apply("BALSA", "EXEC", "0", "0", "2", "DUMP", "big", "0", "2", "INCR", "done");
         assertThat(done()).isEqualTo(1);
-        keyspace.close();
+        state.close();
     }
 
     /** The list is made under another name, so that it is there at once. */
@@ -64,15 +64,15 @@ class UnreadRepliesTest {
         }
         apply("RENAME", "list", "queue");
         apply("INCR", "done");
-        assertThat(keyspace.waiters().isEmpty()).isTrue();
-        assertThat(keyspace.database(0).size()).isEqualTo(1);
+        assertThat(state.waiters().isEmpty()).isTrue();
+        assertThat(state.keyspace().database(0).size()).isEqualTo(1);
         assertThat(done()).isEqualTo(1);
-        keyspace.close();
+        state.close();
     }
 
     private long done() {
         byte[] key = {'d', 'o', 'n', 'e'};
-        return keyspace.database(0).integer(keyspace.database(0).find(key, 0, key.length));
+        return state.keyspace().database(0).integer(state.keyspace().database(0).find(key, 0, key.length));
     }
 
     private void apply(String... words) {

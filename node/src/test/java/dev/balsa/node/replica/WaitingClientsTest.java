@@ -3,9 +3,10 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
@@ -30,15 +31,15 @@ class WaitingClientsTest extends LoopSteps {
 
     /** A clock that goes on by a millisecond whenever it is read. */
     private final AtomicLong nanos = new AtomicLong();
-    private final Keyspace keyspace = new Keyspace(16, 1 << 30, true);
-    private final EntryRunner follower = runner(new Keyspace(16, 1 << 30, true));
+    private final ReplicaState state = new ReplicaState(new Keyspace(16, 1 << 30, true));
+    private final EntryRunner follower = runner(new ReplicaState(new Keyspace(16, 1 << 30, true)));
     private final AtomicLong wallMillis = new AtomicLong(1_000_000);
     private SlotGroup group;
 
     @TempDir
     private Path directory;
 
-    private EntryRunner runner(Keyspace of) {
+    private EntryRunner runner(ReplicaState of) {
         return new EntryRunner(of, new LongReplies(loop), (request, args, nanos) -> {}, () -> nanos.addAndGet(1_000_000));
     }
 
@@ -46,7 +47,7 @@ class WaitingClientsTest extends LoopSteps {
     void lead() {
         SlotGroupConfig config =
                 new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 3, 1 << 20, () -> 1 << 30, 1 << 30, false);
-        EntryRunner runner = runner(keyspace);
+        EntryRunner runner = runner(state);
         group = new SlotGroup("g0", config, loop, new Surroundings(wallMillis::get), runner, 42);
         lead(group);
     }
@@ -55,7 +56,7 @@ class WaitingClientsTest extends LoopSteps {
     void close() {
         onLoop(() -> {
             group.close();
-            keyspace.close();
+            state.close();
             follower.keyspace().close();
         });
     }
@@ -143,7 +144,7 @@ class WaitingClientsTest extends LoopSteps {
         commit();
         awaitOnLoop(() -> !answers.isEmpty() || !raft.proposed.isEmpty());
         assertThat(answers).containsExactly("gone *-1");
-        onLoop(() -> assertThat(keyspace.waiters().isEmpty()).isTrue());
+        onLoop(() -> assertThat(state.waiters().isEmpty()).isTrue());
     }
 
     @Test
@@ -156,7 +157,7 @@ class WaitingClientsTest extends LoopSteps {
         onLoop(group::leaderStart);
         commit();
         assertThat(answers).containsExactly("unblocked " + OTHER_LEADER);
-        onLoop(() -> assertThat(keyspace.waiters().isEmpty()).isTrue());
+        onLoop(() -> assertThat(state.waiters().isEmpty()).isTrue());
         followerAgrees();
     }
 
@@ -171,7 +172,7 @@ class WaitingClientsTest extends LoopSteps {
         term++;
         commitOfOthers("RPUSH", "l", "b");
         assertThat(answers).containsExactly("served *2 $1 k $1 a", "unblocked " + OTHER_LEADER);
-        onLoop(() -> assertThat(keyspace.database(0).size()).isEqualTo(1));
+        onLoop(() -> assertThat(state.keyspace().database(0).size()).isEqualTo(1));
         followerAgrees();
     }
 
@@ -181,9 +182,9 @@ class WaitingClientsTest extends LoopSteps {
         ask("b", "XREADGROUP", "GROUP", "g", "one", "BLOCK", "0", "STREAMS", "s", ">");
         ask("c", "BLPOP", "k", "l", "7");
         commit();
-        Keyspace restored = new Keyspace(16, 1 << 30, true);
+        ReplicaState restored = new ReplicaState(new Keyspace(16, 1 << 30, true));
         onLoop(() -> {
-            try (Snapshot view = keyspace.snapshot()) {
+            try (StateSnapshot view = state.snapshot()) {
                 SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
                 SnapshotFiles.load(directory, restored);
             } catch (IOException e) {
@@ -191,7 +192,7 @@ class WaitingClientsTest extends LoopSteps {
             }
         });
         assertThat(restored.waiters().size()).isEqualTo(2);
-        Keyspace old = follower.keyspace();
+        ReplicaState old = follower.state();
         follower.restore(restored, index, wallMillis.get());
         old.close();
         followerAgrees();
@@ -200,22 +201,22 @@ class WaitingClientsTest extends LoopSteps {
         commit();
         assertThat(answers).contains("c *2 $1 l $1 x");
         followerAgrees();
-        onLoop(() -> assertThat(keyspace.waiters().isEmpty()).isTrue());
+        onLoop(() -> assertThat(state.waiters().isEmpty()).isTrue());
     }
 
     @Test
     void the_digest_tells_who_waits() {
-        StateDigest before = digest(keyspace);
+        DataDigest before = digest(state);
         ask("waits", "BLPOP", "k", "0");
         commit();
-        assertThat(digest(keyspace)).isNotEqualTo(before);
+        assertThat(digest(state)).isNotEqualTo(before);
     }
 
     @Test
     void a_snapshot_from_elsewhere_leaves_the_outcome_unknown() {
         ask("waits", "BLPOP", "k", "0");
         commit();
-        onLoop(() -> group.runner().restore(keyspace, 7, wallMillis.get()));
+        onLoop(() -> group.runner().restore(state, 7, wallMillis.get()));
         assertThat(answers).containsExactly("waits unknown");
     }
 
@@ -250,12 +251,12 @@ class WaitingClientsTest extends LoopSteps {
 
     @Test
     void entries_of_an_older_version_wait_for_nothing() {
-        EntryRunner old = runner(new Keyspace(16, 1 << 30, true));
+        EntryRunner old = runner(new ReplicaState(new Keyspace(16, 1 << 30, true)));
         ask("waits", "BLPOP", "k", "0");
         ByteBuffer entry = raft.proposed.peek().entry();
         entry.put(1, (byte) 0);
         old.apply(1, 1, entry);
-        assertThat(old.keyspace().waiters().isEmpty()).isTrue();
+        assertThat(old.state().waiters().isEmpty()).isTrue();
         old.keyspace().close();
     }
 
@@ -299,13 +300,13 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     private void followerAgrees() {
-        assertThat(digest(follower.keyspace())).isEqualTo(digest(keyspace));
+        assertThat(digest(follower.state())).isEqualTo(digest(state));
     }
 
-    private StateDigest digest(Keyspace of) {
+    private DataDigest digest(ReplicaState of) {
         return loop.submit(() -> {
-            try (Snapshot view = of.snapshot()) {
-                return StateDigest.of(view);
+            try (StateSnapshot view = of.snapshot()) {
+                return view.digest();
             }
         }).syncUninterruptibly().getNow();
     }

@@ -3,7 +3,8 @@ package dev.balsa.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,43 +18,43 @@ class WatchedKeysTest {
     private static final byte[] VALUE = "value".getBytes(StandardCharsets.US_ASCII);
     private static final long HOUR = 3_600_000;
 
-    private final Keyspace keyspace = new Keyspace(2, 1L << 30, true);
+    private final ReplicaState state = new ReplicaState(new Keyspace(2, 1L << 30, true));
 
     @TempDir
     private Path directory;
 
     @AfterEach
     void close() {
-        keyspace.close();
+        state.close();
     }
 
     @Test
     void a_mark_stands_until_the_key_changes_and_another_one_has_another_id() {
-        keyspace.time(1000, 1000);
+        state.keyspace().time(1000, 1000);
         long first = watch(0);
-        assertThat(holds(keyspace, first, 1000)).isTrue();
+        assertThat(holds(state, first, 1000)).isTrue();
         set(0, 0);
-        assertThat(holds(keyspace, first, 1000)).isFalse();
+        assertThat(holds(state, first, 1000)).isFalse();
         assertThat(watch(0)).isNotEqualTo(first);
-        assertThat(holds(keyspace, first, 1000)).isFalse();
+        assertThat(holds(state, first, 1000)).isFalse();
     }
 
     @Test
     void a_deadline_counts_when_log_time_passes_it_whether_the_key_was_removed_or_not() {
-        keyspace.time(1000, 1000);
+        state.keyspace().time(1000, 1000);
         set(0, 1500);
         long id = watch(0);
-        keyspace.time(1499, 1499);
-        keyspace.removeDue(10);
-        assertThat(holds(keyspace, id, 1499)).isTrue();
-        keyspace.time(1500, 1500);
-        assertThat(holds(keyspace, id, 1500)).isFalse();
-        keyspace.removeDue(10);
-        assertThat(keyspace.database(0).size()).isZero();
-        assertThat(holds(keyspace, id, 1500)).isFalse();
+        state.keyspace().time(1499, 1499);
+        state.keyspace().removeDue(10);
+        assertThat(holds(state, id, 1499)).isTrue();
+        state.keyspace().time(1500, 1500);
+        assertThat(holds(state, id, 1500)).isFalse();
+        state.keyspace().removeDue(10);
+        assertThat(state.keyspace().database(0).size()).isZero();
+        assertThat(holds(state, id, 1500)).isFalse();
         long ofMissing = watch(0);
         assertThat(ofMissing).isNotEqualTo(id);
-        assertThat(holds(keyspace, ofMissing, 1600)).isTrue();
+        assertThat(holds(state, ofMissing, 1600)).isTrue();
     }
 
     @Test
@@ -61,31 +62,31 @@ class WatchedKeysTest {
         set(0, 0);
         long id = watch(0);
         long missing = watch(1);
-        keyspace.database(1).clear();
-        assertThat(holds(keyspace, id, 0)).isTrue();
-        keyspace.database(0).clear();
-        assertThat(holds(keyspace, id, 0)).isFalse();
+        state.keyspace().database(1).clear();
+        assertThat(holds(state, id, 0)).isTrue();
+        state.keyspace().database(0).clear();
+        assertThat(holds(state, id, 0)).isFalse();
         set(0, 0);
         long again = watch(0);
-        keyspace.swap(0, 1);
-        assertThat(holds(keyspace, again, 0)).isFalse();
-        assertThat(keyspace.marks().holds(1, KEY, 0, KEY.length, missing, 0)).isFalse();
+        state.keyspace().swap(0, 1);
+        assertThat(holds(state, again, 0)).isFalse();
+        assertThat(state.marks().holds(1, KEY, 0, KEY.length, missing, 0)).isFalse();
     }
 
     @Test
     void nothing_is_left_of_watchers_that_leave_or_are_gone_for_an_hour() {
         long id = watch(0);
         assertThat(watch(0)).isEqualTo(id);
-        keyspace.marks().leave(0, KEY, 0, KEY.length, id);
-        assertThat(holds(keyspace, id, 0)).isTrue();
-        keyspace.marks().leave(0, KEY, 0, KEY.length, id);
-        assertThat(keyspace.marks().size()).isZero();
+        state.marks().leave(0, KEY, 0, KEY.length, id);
+        assertThat(holds(state, id, 0)).isTrue();
+        state.marks().leave(0, KEY, 0, KEY.length, id);
+        assertThat(state.marks().size()).isZero();
         long forgotten = watch(0);
-        assertThat(holds(keyspace, forgotten, HOUR - 1)).isTrue();
-        assertThat(holds(keyspace, forgotten, HOUR)).isFalse();
-        keyspace.time(HOUR, HOUR);
+        assertThat(holds(state, forgotten, HOUR - 1)).isTrue();
+        assertThat(holds(state, forgotten, HOUR)).isFalse();
+        state.keyspace().time(HOUR, HOUR);
         watch(1);
-        assertThat(keyspace.marks().size()).isEqualTo(1);
+        assertThat(state.marks().size()).isEqualTo(1);
     }
 
     @Test
@@ -94,10 +95,10 @@ class WatchedKeysTest {
         long id = watch(0);
         long gone = watch(1);
         set(1, 0);
-        try (Snapshot view = keyspace.snapshot()) {
+        try (StateSnapshot view = state.snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
         }
-        try (Keyspace restored = new Keyspace(2, 1L << 30, true)) {
+        try (ReplicaState restored = new ReplicaState(new Keyspace(2, 1L << 30, true))) {
             SnapshotFiles.load(directory, restored);
             assertThat(holds(restored, id, 0)).isTrue();
             assertThat(restored.marks().size()).isEqualTo(1);
@@ -107,14 +108,14 @@ class WatchedKeysTest {
     }
 
     private long watch(int database) {
-        return keyspace.watch(database, KEY, 0, KEY.length);
+        return state.watch(database, KEY, 0, KEY.length);
     }
 
-    private static boolean holds(Keyspace in, long id, long logMillis) {
+    private static boolean holds(ReplicaState in, long id, long logMillis) {
         return in.marks().holds(0, KEY, 0, KEY.length, id, logMillis);
     }
 
     private void set(int database, long deadlineMillis) {
-        keyspace.database(database).setString(KEY, 0, KEY.length, VALUE, 0, VALUE.length, deadlineMillis);
+        state.keyspace().database(database).setString(KEY, 0, KEY.length, VALUE, 0, VALUE.length, deadlineMillis);
     }
 }

@@ -28,25 +28,6 @@ package dev.balsa.proto.log;
  */
 public final class EntryHeader {
     public static final int VERSION = 1;
-    /** Which entries this program can read; counts up with each new version or flag. 1: neither of the next two. */
-    public static final int READS = 9;
-    /** From here on programs know {@link #PARTS}. */
-    public static final int READS_PARTS = 2;
-    /** From here on programs know {@link #AS_7_2}. */
-    public static final int READS_AS_7_2 = 3;
-    /** From here on programs know BALSA FOLLOW and BALSA APPLY, which need no flag. */
-    public static final int READS_FOLLOW = 4;
-    /** From here on programs know {@link #SLOTS} and BALSA SLOTS. */
-    public static final int READS_SLOTS = 5;
-    /** From here on programs know {@link #SENDERS} and BALSA SENDER. */
-    public static final int READS_SESSIONS = 6;
-    /** From here on programs know BALSA LEND and BALSA SETTLE, which need no flag. */
-    public static final int READS_TRANSACTIONS = 7;
-    /** From here on programs know BALSA SLOTRUN, which needs no flag. */
-    public static final int READS_LARGE_MOVES = 8;
-    /** From here on programs know {@link #LEVEL_3}. */
-    public static final int READS_LEVEL_3 = 9;
-
     public static final int BYTES = 32;
     public static final int FLAGS_AT = 1;
     /** The flag of entries whose blocking commands wait. */

@@ -11,7 +11,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.ReplicaHealth;
 import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -5,7 +5,7 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.ReplicaCount;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.UserError;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

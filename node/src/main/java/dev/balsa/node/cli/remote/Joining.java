@@ -11,7 +11,7 @@ import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Files;

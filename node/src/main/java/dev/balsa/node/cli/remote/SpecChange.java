@@ -3,7 +3,7 @@ package dev.balsa.node.cli.remote;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.engine.state.ClusterSpec;
+import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,9 +6,10 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Listpack;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ public final class Call {
     /** So few elements are replied at once, however long they are: most ranges of large values are short. */
     public static final int DIRECT_MAX = 64;
 
+    private final ReplicaState state;
     private final Keyspace keyspace;
     private final Args args;
     private final RespWriter reply;
@@ -48,8 +50,9 @@ public final class Call {
     private Rewrite rewrite = Rewrite.DISCARD;
     private final byte[] scratch = new byte[64];
 
-    public Call(Keyspace keyspace, Args args, RespWriter reply, CommandContext context) {
-        this.keyspace = keyspace;
+    public Call(ReplicaState state, Args args, RespWriter reply, CommandContext context) {
+        this.state = state;
+        this.keyspace = state.keyspace();
         this.context = context;
         this.args = args;
         this.reply = reply;
@@ -216,12 +219,16 @@ public final class Call {
 
     /** An execution of other words in its place. */
     public Call with(Args words) {
-        return new Call(keyspace, words, reply, context).touches(touches).next(databaseIndex, seed);
+        return new Call(state, words, reply, context).touches(touches).next(databaseIndex, seed);
     }
 
     /** What it reaches beside the keyspace. */
     public CommandContext context() {
         return context;
+    }
+
+    public ReplicaState state() {
+        return state;
     }
 
     public Keyspace keyspace() {

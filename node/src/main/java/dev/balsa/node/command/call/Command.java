@@ -1,6 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.log.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param events what it announces (keyspace notifications)
  * @param export how it is written into an appendonly file for redis-server
  * @param runsScript whether it runs a script or a function
- * @param needsLevel3 whether it is unknown below cluster level 3
+ * @param requires what all members must support before the command enters the log
  */
 public record Command(
         CommandSpec spec, String word, Body body, List<Command> subcommands, @Nullable String refusal,
-        KeyspaceEvents.Rule events, Export export, boolean runsScript, boolean needsLevel3) {
+        KeyspaceEvents.Rule events, Export export, boolean runsScript, @Nullable Feature requires) {
     /** Runs it; what it does to keys is told to those who want to know. */
     public void run(Call call) {
         ChangeRecorder recorder = call.context().recorder();
@@ -45,8 +46,8 @@ public record Command(
     public static final Body ELSEWHERE =
             call -> call.reply().error("ERR '" + call.args().text(0) + "' is not run against a keyspace");
 
-    /** Whether the front or the node's administration serves it (or refuses it). */
-    public boolean rejectIfNotOwned() {
+    /** Whether the frontend or the node's administration serves or refuses the command. */
+    public boolean isServedElsewhere() {
         return body.equals(ELSEWHERE);
     }
 

@@ -1,6 +1,6 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.state.LongCommand;
+import dev.balsa.node.state.LongCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.SlotStates;
-import dev.balsa.node.engine.state.TransactionTable;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -64,9 +64,9 @@ public final class CommandSlots {
      *
      * @param version of the slots that the leader has looked at
      */
-    public static int barred(CommandTable commands, Args args, Keyspace keyspace, int version) {
-        int slot = version == keyspace.slots().version() ? HERE : missing(commands, args, keyspace.slots());
-        return slot == HERE ? lockedSlot(commands, args, keyspace.transactions()) : slot;
+    public static int barred(CommandTable commands, Args args, ReplicaState state, int version) {
+        int slot = version == state.slots().version() ? HERE : missing(commands, args, state.slots());
+        return slot == HERE ? lockedSlot(commands, args, state.transactions()) : slot;
     }
 
     /** Tells all slots that a command needs. */

@@ -2,6 +2,7 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class CommandTable {
     public CommandTable(List<List<Command>> families) {
         all = families.stream().flatMap(List::stream).toList();
         specs = new SpecTable(all.stream().map(Command::spec).toList());
-        List<Command> older = all.stream().filter(command -> !command.needsLevel3()).toList();
+        List<Command> older = all.stream().filter(command -> command.requires() != Feature.LEVEL_3).toList();
         belowLevel3 = older.size() == all.size() ? null : new CommandTable(List.of(older));
     }
 

@@ -1,14 +1,16 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.Waiters.Ended;
-import dev.balsa.node.engine.Waiters.Kind;
-import dev.balsa.node.engine.Waiters.Topic;
-import dev.balsa.node.engine.Waiters.Waiter;
+import dev.balsa.node.engine.memory.OutOfSpaceException;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.node.state.Waiters.Ended;
+import dev.balsa.node.state.Waiters.Kind;
+import dev.balsa.node.state.Waiters.Topic;
+import dev.balsa.node.state.Waiters.Waiter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ public final class ReadyKeys {
     private static final String OTHER_LEADER = "UNBLOCKED force unblock from blocking operation, "
             + "instance state changed (master -> replica?)";
 
-    private final Keyspace keyspace;
+    private final ReplicaState state;
     private final Waiters waiters;
     private final Listener listener;
     private final Args args = new Args();
@@ -44,47 +46,57 @@ public final class ReadyKeys {
     private final Call call;
 
     /** @param waiters those of the keyspace's whom it serves */
-    public ReadyKeys(Keyspace keyspace, Waiters waiters, Listener listener, CommandContext context) {
-        this.keyspace = keyspace;
+    public ReadyKeys(ReplicaState state, Waiters waiters, Listener listener, CommandContext context) {
+        this.state = state;
         this.waiters = waiters;
         this.listener = listener;
-        call = new Call(keyspace, args, reply, context);
+        call = new Call(state, args, reply, context);
     }
 
     /** An entry begins; the keyspace has its time. */
     public void beginEntry(long term) {
         waiters.beginTerm(term);
         if (!waiters.isEmpty()) {
-            waiters.endDue(keyspace.logMillis());
+            waiters.endDue(state.keyspace().logMillis());
         }
         replyToEnded();
     }
 
-    /** A command has run. */
+    /** Serves the waiters after a command. A fault here is reported, and is the same on every replica. */
     public void serve(long seed) {
-        if (!waiters.isEmpty()) {
-            waiters.markReady(keyspace);
-            for (Waiters.Key key = waiters.nextReady(); key != null; key = waiters.nextReady()) {
-                for (Topic topic : waiters.topics(key)) {
-                    serve(key, topic, seed);
-                }
+        try {
+            if (!waiters.isEmpty()) {
+                serveReadyKeys(seed);
+            }
+            replyToEnded();
+        } catch (OutOfSpaceException | UncheckedIOException local) {
+            throw local;
+        } catch (RuntimeException bug) {
+            state.keyspace().listener().failed("of one who waits", bug);
+        }
+    }
+
+    private void serveReadyKeys(long seed) {
+        waiters.markReady(state.keyspace());
+        for (Waiters.Key key = waiters.nextReady(); key != null; key = waiters.nextReady()) {
+            for (Topic topic : waiters.topics(key)) {
+                serve(key, topic, seed);
             }
         }
-        replyToEnded();
     }
 
     private void serve(Waiters.Key key, Topic topic, long seed) {
         if (topic.kind() == Kind.STREAM) {
             // Each reads on from an id of its own.
             for (Waiter waiter : waiters.queue(key, topic)) {
-                if (waiters.serves(keyspace, key, topic)) {
+                if (waiters.serves(state.keyspace(), key, topic)) {
                     var _ = serve(waiter, seed);
                 }
             }
             return;
         }
         Waiter waiter = waiters.first(key, topic);
-        while (waiter != null && waiters.serves(keyspace, key, topic) && serve(waiter, seed)) {
+        while (waiter != null && waiters.serves(state.keyspace(), key, topic) && serve(waiter, seed)) {
             waiter = waiters.first(key, topic);
         }
     }
@@ -94,9 +106,9 @@ public final class ReadyKeys {
         byte[] text = waiter.command();
         boolean decoded = RespArrays.decode(text, 0, text.length, args) == text.length;
         Command command = decoded ? call.context().commands().find(args) : null;
-        if (CommandSlots.lockedSlot(call.context().commands(), args, keyspace.transactions()) != CommandSlots.HERE) {
+        if (CommandSlots.lockedSlot(call.context().commands(), args, state.transactions()) != CommandSlots.HERE) {
             // It is looked at again when what it needs is back.
-            keyspace.transactions().passOver(waiters.equals(keyspace.waiters()));
+            state.transactions().passOver(waiters.equals(state.waiters()));
             return false;
         }
         reply.reset();
@@ -113,7 +125,7 @@ public final class ReadyKeys {
             return false;
         }
         waiters.remove(waiter);
-        waiters.markReady(keyspace);
+        waiters.markReady(state.keyspace());
         listener.served(waiter, args, reply);
         return true;
     }

@@ -1,9 +1,9 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.RemoteKeys;
-import dev.balsa.node.engine.state.TransactionTable;
+import dev.balsa.node.state.RemoteKeys;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ public final class RemoteKeyRules {
     /** Whether the value of argument 1 is too large to be renamed to argument 2; then the call has its error. */
     public static boolean refusesRename(Call call, int ref) {
         Args args = call.args();
-        RemoteKeys remoteKeys = call.keyspace().transactions().remoteKeys();
+        RemoteKeys remoteKeys = call.state().transactions().remoteKeys();
         if (!remoteKeys.isOne(args.array(), args.offset(2), args.length(2))
                 || remoteKeys.isOne(args.array(), args.offset(1), args.length(1))) {
             return false;
@@ -40,9 +40,9 @@ public final class RemoteKeyRules {
     }
 
     /** Whether a key is the group's own and not lent, or is lent to it. */
-    public static boolean isHere(Keyspace keyspace, CommandContext context, byte[] key, int offset, int length) {
+    public static boolean isHere(ReplicaState state, CommandContext context, byte[] key, int offset, int length) {
         int slot = Slots.slot(key, offset, length);
-        TransactionTable transactions = keyspace.transactions();
+        TransactionTable transactions = state.transactions();
         return !transactions.isLocked(slot)
                 && (context.owns(slot) || transactions.remoteKeys().isOne(key, offset, length));
     }

@@ -3,6 +3,7 @@ package dev.balsa.node.command.call;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
+import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +42,7 @@ public final class Row {
     private KeyspaceEvents.@Nullable Rule events;
     private Export export = Export.AS_SENT;
     private boolean runsScript;
-    private boolean needsLevel3;
+    private @Nullable Feature requires;
     private String group = "";
     private String since = "";
     private String complexity = "";
@@ -208,9 +209,9 @@ public final class Row {
         return this;
     }
 
-    /** The previous release does not have the command. */
-    public Row level3() {
-        needsLevel3 = true;
+    /** Older releases do not have the command, so it enters the log only after all members support the feature. */
+    public Row requires(Feature feature) {
+        requires = feature;
         return this;
     }
 
@@ -283,7 +284,7 @@ public final class Row {
         String error = refusal == null ? null : "ERR " + spoken + refusal;
         Command.Body runs = body.equals(HELP) ? call -> CommandTable.help(container, siblings, call.reply()) : body;
         return new Command(spec, name.toUpperCase(Locale.ROOT), runs, List.copyOf(subs), error, announced(), export,
-                runsScript, needsLevel3);
+                runsScript, requires);
     }
 
     private KeyspaceEvents.Rule announced() {

@@ -1,10 +1,10 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.Waiters.Waiter;
-import dev.balsa.node.engine.state.SessionTable;
-import dev.balsa.node.engine.state.SessionTable.Session;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SessionTable;
+import dev.balsa.node.state.SessionTable.Session;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.node.state.Waiters.Waiter;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -15,56 +15,52 @@ import org.jspecify.annotations.Nullable;
  * engine thread.
  */
 public final class SessionTracker implements ReadyKeys.Listener {
-    private final Keyspace keyspace;
+    private final ReplicaState state;
     private final ReadyKeys.Listener requests;
     /** Who has sent the command that runs, and its number; null: nobody who numbers. */
-    private @Nullable Session sender;
+    private @Nullable Session session;
     private long number;
 
     /** @param requests hears of all who wait */
-    public SessionTracker(Keyspace keyspace, ReadyKeys.Listener requests) {
-        this.keyspace = keyspace;
+    public SessionTracker(ReplicaState state, ReadyKeys.Listener requests) {
+        this.state = state;
         this.requests = requests;
     }
 
-    /**
-     * Takes up the command that was read last; false: its sender has ended, and it must not run.
-     *
-     * @param entry null: it is a read, and in no entry
-     */
-    public boolean begins(@Nullable EntryReader entry) {
-        long id = entry == null ? 0 : entry.sessionId();
-        if (entry == null || id == 0) {
-            sender = null;
+    /** Takes up the command that was decoded last. Returns false if its session has ended, so that it must not run. */
+    public boolean begins(EntryReader entry) {
+        long id = entry.sessionId();
+        if (id == 0) {
+            session = null;
             return true;
         }
-        if (sender == null || !sender.is(id)) {
-            sender = keyspace.sessions().find(id);
+        if (session == null || !session.is(id)) {
+            session = state.sessions().find(id);
         }
         number = entry.number();
-        return sender != null;
+        return session != null;
     }
 
     /** The RESP version that the command is answered in, where nobody here waits for it. */
     public int protocol() {
-        return sender == null ? 2 : sender.protocol();
+        return session == null ? 2 : session.protocol();
     }
 
     /** The command has run. */
     public void ran(RespWriter reply) {
-        if (sender != null) {
-            keep(sender, number, reply);
+        if (session != null) {
+            keep(session, number, reply);
         }
     }
 
     private void keep(Session of, long under, RespWriter reply) {
-        of.ran(under, reply.array(), reply.isLost() ? -1 : reply.length(), keyspace.logMillis());
+        of.ran(under, reply.array(), reply.isLost() ? -1 : reply.length(), state.keyspace().logMillis());
     }
 
     /** The command waits. */
     public void waits(long id) {
-        if (sender != null) {
-            keyspace.sessions().waits(id, sender, number);
+        if (session != null) {
+            state.sessions().waits(id, session, number);
         }
     }
 
@@ -72,7 +68,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
 
     @Override
     public int protocol(long id) {
-        Session of = keyspace.sessions().sessionOf(id);
+        Session of = state.sessions().sessionOf(id);
         return of == null ? requests.protocol(id) : of.protocol();
     }
 
@@ -93,16 +89,16 @@ public final class SessionTracker implements ReadyKeys.Listener {
             case TIMEOUT, ERROR -> answered(waiter, reply);
             // It has done nothing, and waits elsewhere or for another leader.
             case GONE, MOVED, TERM -> {
-                var _ = keyspace.sessions().waited(waiter.id());
+                var _ = state.sessions().waited(waiter.id());
             }
         }
         requests.ended(waiter, how, reply);
     }
 
     private void answered(Waiter waiter, RespWriter reply) {
-        Session of = keyspace.sessions().sessionOf(waiter.id());
+        Session of = state.sessions().sessionOf(waiter.id());
         if (of != null) {
-            keep(of, keyspace.sessions().waited(waiter.id()), reply);
+            keep(of, state.sessions().waited(waiter.id()), reply);
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.node.command.call;
 
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.WatchMarks;
 import dev.balsa.node.engine.value.Decimal;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.WatchMarks;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import java.util.function.IntConsumer;
@@ -71,23 +71,23 @@ public final class Transaction {
     }
 
     /** Whether no watched key has changed. */
-    public boolean isUnchanged(Keyspace keyspace) {
-        WatchMarks marks = keyspace.marks();
+    public boolean isUnchanged(ReplicaState state) {
+        WatchMarks marks = state.marks();
         boolean unchanged = true;
         for (int i = 0; i < watched; i++) {
             int p = watchedAt(i);
             unchanged &= marks.holds(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2),
-                    keyspace.logMillis());
+                    state.keyspace().logMillis());
         }
         return unchanged;
     }
 
     /** As {@link #isUnchanged}; the watchers are gone afterwards. */
-    public boolean admits(Keyspace keyspace) {
-        boolean unchanged = isUnchanged(keyspace);
+    public boolean admits(ReplicaState state) {
+        boolean unchanged = isUnchanged(state);
         for (int i = 0; i < watched; i++) {
             int p = watchedAt(i);
-            keyspace.marks().leave(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2));
+            state.marks().leave(number(p), all.array(), all.offset(p + 1), all.length(p + 1), id(p + 2));
         }
         return unchanged;
     }
@@ -118,7 +118,7 @@ public final class Transaction {
      */
     public static @Nullable Command find(CommandTable commands, Args args, boolean reads) {
         Command command = commands.find(args);
-        if (command == null || command.rejectIfNotOwned() || !command.spec().accepts(args.count())) {
+        if (command == null || command.isServedElsewhere() || !command.spec().accepts(args.count())) {
             return null;
         }
         boolean inside = command.spec().name().startsWith("balsa|") && !command.spec().name().startsWith("balsa|as");

@@ -100,7 +100,7 @@ final class Sort {
                 }
             }
         }
-        if (call.keyspace().transactions().remoteKeys().areHere()
+        if (call.state().transactions().remoteKeys().areHere()
                 && (leadsAway(by) || gets.stream().anyMatch(this::leadsAway))) {
             call.reply().error("TRYAGAIN a pattern of SORT leads to a key of another group that was not known before:"
                     + " give the pattern the hash tag of the sorted key");
@@ -129,7 +129,7 @@ final class Sort {
     private boolean leadsAway(@Nullable SortPattern pattern) {
         for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
             byte[] key = pattern.key(element(i));
-            if (!RemoteKeyRules.isHere(call.keyspace(), call.context(), key, 0, key.length)) {
+            if (!RemoteKeyRules.isHere(call.state(), call.context(), key, 0, key.length)) {
                 return true;
             }
         }

@@ -18,7 +18,7 @@ import dev.balsa.node.command.call.WaitTimeout;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.Waiters;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 

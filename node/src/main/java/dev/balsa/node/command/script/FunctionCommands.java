@@ -14,7 +14,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.FunctionPayload;
-import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -93,12 +93,12 @@ public final class FunctionCommands {
     }
 
     private static FunctionIndex index(Call call) {
-        return Scripting.of(call).functions(call.keyspace().scripts());
+        return Scripting.of(call).functions(call.state().scripts());
     }
 
     // FUNCTION DELETE library-name
     private static void delete(Call call) {
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         TreeMap<String, byte[]> all = new TreeMap<>(scripts.libraries());
         if (all.remove(call.args().text(2)) == null) {
             call.reply().error("ERR Library not found");
@@ -110,7 +110,7 @@ public final class FunctionCommands {
 
     // FUNCTION DUMP
     private static void dump(Call call) {
-        call.reply().bulk(FunctionPayload.dump(call.keyspace().scripts().libraries().values()));
+        call.reply().bulk(FunctionPayload.dump(call.state().scripts().libraries().values()));
     }
 
     // FUNCTION FLUSH [ASYNC | SYNC]
@@ -122,7 +122,7 @@ public final class FunctionCommands {
         if (ScriptCommands.refusesFlushMode(call, "ERR FUNCTION FLUSH only supports SYNC|ASYNC option")) {
             return;
         }
-        call.keyspace().scripts().libraries(new TreeMap<>());
+        call.state().scripts().libraries(new TreeMap<>());
         call.reply().ok();
     }
 
@@ -192,7 +192,7 @@ public final class FunctionCommands {
             }
             replaces = true;
         }
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         TreeMap<String, byte[]> all = new TreeMap<>(scripts.libraries());
         try {
             String name = add(call, all, args.copy(args.count() - 1), replaces, "'");
@@ -247,7 +247,7 @@ public final class FunctionCommands {
             call.reply().error(CommandError.DUMP_CHECKSUM);
             return;
         }
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         TreeMap<String, byte[]> all = new TreeMap<>(flushes ? new TreeMap<>() : scripts.libraries());
         try {
             for (byte[] code : FunctionPayload.read(args.copy(2))) {

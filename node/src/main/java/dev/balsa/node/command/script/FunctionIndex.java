@@ -1,6 +1,5 @@
 package dev.balsa.node.command.script;
 
-import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.node.lua.Chunk;
 import dev.balsa.node.lua.LimitExceeded;
 import dev.balsa.node.lua.Limits;
@@ -8,7 +7,7 @@ import dev.balsa.node.lua.LuaError;
 import dev.balsa.node.lua.LuaFunction;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.LuaTable;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.node.state.Scripts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

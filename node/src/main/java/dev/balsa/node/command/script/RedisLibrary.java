@@ -1,6 +1,5 @@
 package dev.balsa.node.command.script;
 
-import dev.balsa.node.engine.state.Scripts;
 import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.LuaError;
 import dev.balsa.node.lua.LuaFunction;
@@ -9,6 +8,7 @@ import dev.balsa.node.lua.LuaTable;
 import dev.balsa.node.lua.library.Library;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
+import dev.balsa.node.state.Scripts;
 
 /** The library {@code redis}, with the messages of Redis. Owned by the engine thread. */
 final class RedisLibrary {

@@ -88,7 +88,7 @@ final class ScriptCall {
         boolean tests = as72
                 && (command.spec().name().equals("debug|protocol") || command.spec().name().equals("debug|sleep"));
         if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || command.spec().name().startsWith("balsa|")
-                || command.rejectIfNotOwned() && !isServed(command) && !(as72 && asksNode(command))
+                || command.isServedElsewhere() && !isServed(command) && !(as72 && asksNode(command))
                 || !as72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";
         }
@@ -125,7 +125,7 @@ final class ScriptCall {
         }
         boolean[] elsewhere = new boolean[1];
         int keys = SpecTable.keys(command.spec(), args, at -> elsewhere[0] |=
-                !RemoteKeyRules.isHere(run.keyspace(), run.scripting(), args.array(), args.offset(at),
+                !RemoteKeyRules.isHere(run.state(), run.scripting(), args.array(), args.offset(at),
                         args.length(at)));
         return keys > 0 && elsewhere[0];
     }

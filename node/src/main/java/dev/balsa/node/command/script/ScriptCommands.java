@@ -19,7 +19,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.state.Scripts;
+import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
@@ -160,7 +160,7 @@ public final class ScriptCommands {
     // BALSA KEEP script
     private static void keep(Call call) {
         byte[] body = call.args().copy(2);
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         String sha = Scripts.shaOf(body, 0, body.length);
         Scripts.Script known = scripts.find(sha);
         Scripts.Script script = known == null ? new Scripts.Script(sha, body) : known;
@@ -180,7 +180,7 @@ public final class ScriptCommands {
         if (text == null) {
             return 0;
         }
-        int known = call.keyspace().scripts().find(sha) == null ? 0 : 2;
+        int known = call.state().scripts().find(sha) == null ? 0 : 2;
         return 1 + known + (Scripting.of(call).compiled(text).flags().noWrites() ? 4 : 0);
     }
 
@@ -205,7 +205,7 @@ public final class ScriptCommands {
         int keys = (int) call.number();
         Args args = call.args();
         String sha = Scripts.shaOf(args.array(), args.offset(1), args.length(1));
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         Scripts.Script known = scripts.find(sha);
         Scripts.Script script = known == null ? new Scripts.Script(sha, args.copy(1)) : known;
         CompiledScript compiled = Scripting.of(call).compiled(script);
@@ -231,7 +231,7 @@ public final class ScriptCommands {
             return;
         }
         int keys = (int) call.number();
-        Scripts scripts = call.keyspace().scripts();
+        Scripts scripts = call.state().scripts();
         String sha = sha(call.args(), 1);
         Scripts.Script script = scripts.find(sha);
         if (script == null && reads) {
@@ -293,7 +293,7 @@ public final class ScriptCommands {
 
     /** A script of the state, or one that was only read here. */
     private static Scripts.@Nullable Script text(Call call, String sha) {
-        Scripts.Script script = call.keyspace().scripts().find(sha);
+        Scripts.Script script = call.state().scripts().find(sha);
         return script == null ? Scripting.of(call).read(sha) : script;
     }
 
@@ -302,7 +302,7 @@ public final class ScriptCommands {
         if (refusesFlushMode(call, "ERR SCRIPT FLUSH only support SYNC|ASYNC option")) {
             return;
         }
-        call.keyspace().scripts().flush();
+        call.state().scripts().flush();
         Scripting.of(call).forgetRead();
         call.reply().ok();
     }
@@ -325,7 +325,7 @@ public final class ScriptCommands {
             call.reply().error(compiled.error());
             return;
         }
-        call.keyspace().scripts().load(script);
+        call.state().scripts().load(script);
         call.reply().bulk(script.sha());
     }
 

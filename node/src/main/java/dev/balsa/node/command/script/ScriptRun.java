@@ -4,8 +4,6 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.Transaction;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ScriptLimits;
 import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.Budget;
 import dev.balsa.node.lua.LimitExceeded;
@@ -16,6 +14,8 @@ import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.LuaTable;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Nil;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ final class ScriptRun implements RunningScript {
     }
 
     private void run(ScriptGlobals globals, Work work) {
-        ScriptLimits most = call.keyspace().scripts().limits();
+        ScriptLimits most = call.state().scripts().limits();
         Limits limits = new Limits(most.instructions(), most.memoryBytes(), CALL_DEPTH_MAX, STRING_BYTES_MAX);
         double seconds = call.nowMillis() / MILLIS_A_SECOND;
         long seed = call.seed();
@@ -237,11 +237,11 @@ final class ScriptRun implements RunningScript {
         if (!wrote && command.spec().isWrite()) {
             scripting().surroundings().willWrite(this);
         }
-        if (command.rejectIfNotOwned()) {
+        if (command.isServedElsewhere()) {
             ScriptCall.elsewhere(this, command, on, calls);
         } else {
             Execution.runForScript(command, on);
-            call.keyspace().markReadyKeys();
+            call.state().markReadyKeys();
         }
         scripting().surroundings().called(command, database, args, reply);
         if (command.spec().isWrite()) {
@@ -256,14 +256,14 @@ final class ScriptRun implements RunningScript {
     private Call inner() {
         Call on = inner;
         if (on == null || on.keyspace() != call.keyspace()) {
-            on = new Call(call.keyspace(), args, reply, call.context());
+            on = new Call(call.state(), args, reply, call.context());
             inner = on;
         }
         return on;
     }
 
-    Keyspace keyspace() {
-        return call.keyspace();
+    ReplicaState state() {
+        return call.state();
     }
 
     Scripting scripting() {

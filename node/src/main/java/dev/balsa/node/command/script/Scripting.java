@@ -5,8 +5,7 @@ import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
-import dev.balsa.node.engine.state.Scripts;
-import dev.balsa.proto.log.EntryReader;
+import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
@@ -155,32 +154,20 @@ public final class Scripting implements CommandContext {
         recorder = by;
     }
 
-    /** Which effects the commands have that follow. */
-    public void as72(boolean throughout) {
-        as72 = throughout;
-    }
-
     @Override
     public boolean isLevel3() {
         return level3;
     }
 
-    /** Selects the semantics for the commands of an entry, and records a rise of the level in the group's state. */
-    public void beginEntry(EntryReader entry, Scripts state) {
-        if (entry.isAs72()) {
-            state.seeAs72();
-        }
-        if (entry.isLevel3()) {
-            state.raiseToLevel3();
-        }
-        as72 = entry.isAs72();
-        level3 = state.isLevel3();
+    /** Selects the semantics of the commands that follow. */
+    public void semantics(boolean redis72Effects, boolean atLevel3) {
+        as72 = redis72Effects;
+        level3 = atLevel3;
     }
 
     /** Selects the newest semantics: no other replica repeats a read outside the log. */
     public void beginRead() {
-        as72 = true;
-        level3 = true;
+        semantics(true, true);
     }
 
     @Override

@@ -7,9 +7,10 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.state.SessionTable;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SessionTable;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientSessionCommands {
     /** A subcommand of BALSA. */
     static final Row SESSION = write("sender", 5, ClientSessionCommands::session, NOSCRIPT, NO_MULTI).of("server")
-            .internal()
+            .internal().requires(Feature.SESSIONS)
             .doc("7.2.0", "O(N), N = replies kept", "Has a group keep what the writes of a link were answered.");
 
     private ClientSessionCommands() {}
@@ -39,20 +40,20 @@ final class ClientSessionCommands {
         Args args = call.args();
         long id = args.number(3);
         long number = args.number(4);
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         if (id == 0 || id == Long.MIN_VALUE || number < 0) {
             call.reply().error(CommandError.SYNTAX);
         } else if (args.is(2, "OPEN") || args.is(2, "OPENONE")) {
-            if (keyspace.sessions().open(id, number == 3 ? 3 : 2, keyspace.logMillis())) {
+            if (state.sessions().open(id, number == 3 ? 3 : 2, state.keyspace().logMillis())) {
                 if (args.is(2, "OPENONE")) {
-                    Objects.requireNonNull(keyspace.sessions().find(id)).oneAtATime();
+                    Objects.requireNonNull(state.sessions().find(id)).oneAtATime();
                 }
                 call.reply().ok();
             } else {
                 call.reply().error("ERR there was a sender with this id");
             }
         } else if (args.is(2, "HEARD")) {
-            SessionTable.Session sender = keyspace.sessions().find(id);
+            SessionTable.Session sender = state.sessions().find(id);
             if (sender != null) {
                 sender.acknowledge(number);
             }
@@ -68,13 +69,13 @@ final class ClientSessionCommands {
     private record Ran(long number, byte @Nullable [] reply) {}
 
     private static void resume(Call call, long id, long from) {
-        Keyspace keyspace = call.keyspace();
-        SessionTable senders = keyspace.sessions();
+        ReplicaState state = call.state();
+        SessionTable senders = state.sessions();
         for (long waiter : senders.waitersOf(id)) {
-            keyspace.waiters().end(waiter, Waiters.End.GONE);
+            state.waiters().end(waiter, Waiters.End.GONE);
         }
         List<Ran> all = new ArrayList<>();
-        long forgotten = senders.resume(id, from, keyspace.logMillis(),
+        long forgotten = senders.resume(id, from, state.keyspace().logMillis(),
                 (number, reply) -> all.add(new Ran(number, reply)));
         if (forgotten < 0) {
             call.reply().nilArray();

@@ -13,10 +13,11 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.RemoteKeys;
-import dev.balsa.node.engine.state.TransactionTable;
-import dev.balsa.node.engine.state.TransactionTable.Change;
-import dev.balsa.node.engine.state.TransactionTable.Outcome;
+import dev.balsa.node.state.RemoteKeys;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.TransactionTable;
+import dev.balsa.node.state.TransactionTable.Change;
+import dev.balsa.node.state.TransactionTable.Outcome;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class CrossGroupExecution {
     private final Call call;
     private final CommitRequest commitRequest;
     private final Args args;
-    private final Keyspace keyspace;
+    private final ReplicaState state;
     private final RemoteKeys remoteKeys;
     private final BitSet wholes;
     private final int replyAt;
@@ -45,8 +46,8 @@ final class CrossGroupExecution {
         this.call = call;
         this.commitRequest = commitRequest;
         args = call.args();
-        keyspace = call.keyspace();
-        remoteKeys = keyspace.transactions().remoteKeys();
+        state = call.state();
+        remoteKeys = state.transactions().remoteKeys();
         wholes = commitRequest.wholes();
         replyAt = call.reply().length();
     }
@@ -67,18 +68,18 @@ final class CrossGroupExecution {
     }
 
     private List<Change> runWithRemoteKeys() {
-        KeyChanges noted = keyspace.changes();
-        keyspace.changes(null); // Nobody is to hear that they come and go.
+        KeyChanges noted = state.keyspace().changes();
+        state.keyspace().changes(null); // Nobody is to hear that they come and go.
         if (!wholes.isEmpty()) {
-            keyspace.slots().sweep(commitRequest.slots(), keyspace::removeKeys);
-            keyspace.slots().visited(commitRequest.slots());
+            state.slots().sweep(commitRequest.slots(), state.keyspace()::removeKeys);
+            state.slots().visited(commitRequest.slots());
         }
         // Slots that come or go may have keys of these names here.
         List<Change> before = new ArrayList<>();
         takeOut(before);
         try {
-            put(args, commitRequest.valuesAt(), commitRequest.valuesEnd(), keyspace);
-            keyspace.changes(noted);
+            put(args, commitRequest.valuesAt(), commitRequest.valuesEnd(), state);
+            state.keyspace().changes(noted);
             remoteKeys.begin();
             remoteKeys.limit(commitRequest.mostBytes());
             noteExpired();
@@ -88,11 +89,11 @@ final class CrossGroupExecution {
             return changed;
         } finally {
             remoteKeys.end();
-            keyspace.changes(null);
+            state.keyspace().changes(null);
             takeOut(null);
-            before.forEach(one -> put(keyspace.database(one.database()), one.key(), one.deadlineMillis(), one.value()));
-            keyspace.slots().visited(new BitSet());
-            keyspace.changes(noted);
+            before.forEach(one -> put(state.keyspace().database(one.database()), one.key(), one.deadlineMillis(), one.value()));
+            state.slots().visited(new BitSet());
+            state.keyspace().changes(noted);
         }
     }
 
@@ -101,7 +102,7 @@ final class CrossGroupExecution {
         for (int at = commitRequest.valuesAt(); at < commitRequest.valuesEnd(); at += VALUE_WORDS) {
             int database = (int) args.number(at);
             byte[] key = args.copy(at + 1);
-            if (keyspace.database(database).find(key, 0, key.length) == Keyspace.MISSING) {
+            if (state.keyspace().database(database).find(key, 0, key.length) == Keyspace.MISSING) {
                 remoteKeys.changed(database, key, 0, key.length);
             }
         }
@@ -111,13 +112,13 @@ final class CrossGroupExecution {
         Command command = call.context().commands().find(words);
         String name = command == null ? "" : command.spec().name();
         boolean inside = name.startsWith("balsa|") && !name.startsWith("balsa|exec") && !name.startsWith("balsa|as");
-        if (command == null || inside || command.rejectIfNotOwned() || !command.spec().accepts(words.count())) {
+        if (command == null || inside || command.isServedElsewhere() || !command.spec().accepts(words.count())) {
             call.reply().error("ERR '" + words.text(0) + "' cannot run with keys of several groups");
         } else {
             Execution.run(command, call.with(words));
         }
         // Who waits is served when the guests are gone.
-        keyspace.markReadyKeys();
+        state.markReadyKeys();
     }
 
     /** What is about to be done to whole databases, or to scripts: groups that are lent as a whole do it, too. */
@@ -130,7 +131,7 @@ final class CrossGroupExecution {
         Transaction transaction = new Transaction();
         if (!words.is(0, "BALSA")) {
             repeat(call.databaseIndex(), words, commands);
-        } else if (transaction.open(words, keyspace.databases()) && transaction.isUnchanged(keyspace)) {
+        } else if (transaction.open(words, state.keyspace().databases()) && transaction.isUnchanged(state)) {
             for (Args inner = new Args(); transaction.next(inner); ) {
                 repeat(transaction.database(), inner, commands);
             }
@@ -157,7 +158,7 @@ final class CrossGroupExecution {
                 continue;
             }
             byte[] key = place.key();
-            Database database = keyspace.database(place.database());
+            Database database = state.keyspace().database(place.database());
             int ref = database.find(key, 0, key.length);
             byte[] value = ref == Keyspace.MISSING ? NOTHING : DumpPayload.dump(database, ref, left);
             if (value == null || value.length > left) {
@@ -175,8 +176,8 @@ final class CrossGroupExecution {
     /** Removes what is under the lent keys, and notes it if that is wanted. */
     private void takeOut(@Nullable List<Change> noted) {
         for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
-            for (int i = 0; i < keyspace.databases(); i++) {
-                Database database = keyspace.database(i);
+            for (int i = 0; i < state.keyspace().databases(); i++) {
+                Database database = state.keyspace().database(i);
                 int ref = database.find(args.array(), args.offset(at), args.length(at));
                 if (ref == Keyspace.MISSING) {
                     continue;
@@ -191,9 +192,9 @@ final class CrossGroupExecution {
     }
 
     /** Puts values under their keys; an empty one removes what is there. */
-    static void put(Args args, int from, int to, Keyspace keyspace) {
+    static void put(Args args, int from, int to, ReplicaState state) {
         for (int i = from; i < to; i += VALUE_WORDS) {
-            Database database = keyspace.database((int) number(args, i, keyspace.databases() - 1L));
+            Database database = state.keyspace().database((int) number(args, i, state.keyspace().databases() - 1L));
             put(database, args.copy(i + 1), number(args, i + 2, Long.MAX_VALUE), args.copy(i + 3));
         }
     }

@@ -6,10 +6,11 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.SharedMap;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.log.Feature;
 
 /**
  * BALSA SETMAP and SETGROUPS: the cluster's nodes, members and groups change. A member of an older version answers
@@ -21,11 +22,11 @@ final class MapCommand {
     private static final long FIRST_EPOCH = 1;
 
     static final Row SETMAP = write("setmap", 3, MapCommand::setMap, NOSCRIPT, NO_MULTI).of("server")
-            .internal()
+            .internal().requires(Feature.CLUSTER_CHANGES)
             .doc("7.2.0", "O(N), N = nodes and groups", "Replaces the cluster map, if nobody else has meanwhile.");
 
     static final Row SETGROUPS = write("setgroups", 3, MapCommand::setGroups, NOSCRIPT, NO_MULTI).of("server")
-            .internal()
+            .internal().requires(Feature.CLUSTER_CHANGES)
             .doc("7.2.0", "O(N), N = groups", "Replaces the number of groups to be, if nobody else has meanwhile.");
 
     private MapCommand() {}
@@ -39,11 +40,11 @@ final class MapCommand {
             call.reply().error("ERR " + e.getMessage());
             return;
         }
-        SharedMap map = call.keyspace().cluster().map();
+        SharedMap map = call.state().cluster().map();
         boolean done = next.epoch() == Math.max(FIRST_EPOCH, map.epoch()) + 1;
         if (done) {
             map = new SharedMap(next.epoch(), ClusterMapCodec.encode(next));
-            call.keyspace().cluster(call.keyspace().cluster().with(map));
+            call.state().cluster(call.state().cluster().with(map));
         }
         call.reply().array(2);
         call.reply().integer(done ? 1 : 0);
@@ -59,11 +60,11 @@ final class MapCommand {
             call.reply().error("ERR " + e.getMessage());
             return;
         }
-        ClusterSpec plan = call.keyspace().cluster().groups();
+        ClusterSpec plan = call.state().cluster().groups();
         boolean done = next.version() == plan.version() + 1;
         if (done) {
             plan = next;
-            call.keyspace().cluster(call.keyspace().cluster().with(plan));
+            call.state().cluster(call.state().cluster().with(plan));
         }
         call.reply().array(2);
         call.reply().integer(done ? 1 : 0);

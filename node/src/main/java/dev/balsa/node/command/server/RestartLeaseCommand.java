@@ -7,7 +7,7 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.state.RestartLease;
+import dev.balsa.node.state.metadata.RestartLease;
 import dev.balsa.proto.resp.Args;
 
 /**
@@ -44,11 +44,11 @@ final class RestartLeaseCommand {
             over = call.number();
         }
         long now = call.keyspace().logMillis();
-        RestartLease lease = call.keyspace().cluster().stopLease();
+        RestartLease lease = call.state().cluster().stopLease();
         boolean free = lease.isFreeFor(node, now, over);
         if (free) {
             lease = millis == 0 ? RestartLease.NONE : new RestartLease(node, now, now + millis);
-            call.keyspace().cluster(call.keyspace().cluster().with(lease));
+            call.state().cluster(call.state().cluster().with(lease));
         }
         call.reply().array(5);
         call.reply().integer(free ? 1 : 0);

@@ -10,9 +10,10 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Database;
-import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;
@@ -39,10 +40,10 @@ import java.util.Map;
 
 /** What makes slots move from group to group. Stateless. */
 public final class SlotCommands {
-    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal()
+    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal().requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "O(N), N = keys that change", "Moves slots from group to group.");
     static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .internal()
+            .internal().requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "O(N), N = keys", "Brings keys of slots that move to this group.");
     static final Row HELD = read("held", 2, SlotCommands::held, NOSCRIPT, NO_MULTI).of("server").internal()
             .doc("7.2.0", "O(1)", "Tells how many slots a group has, and how often that has changed.");
@@ -61,7 +62,7 @@ public final class SlotCommands {
 
     private static void run(Call call) {
         Args args = call.args();
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         switch (args.count() + args.text(2).toUpperCase(Locale.ROOT)) {
             case "3SHOW" -> show(call);
             case "6ORDER" -> order(call);
@@ -76,7 +77,7 @@ public final class SlotCommands {
             case "4END" -> {
                 slots.begin(Slots.parse(args.text(3)));
                 // A lender may still have to ask what became of a command here.
-                call.reply().integer(call.keyspace().transactions().committed().isEmpty() && slots.end() ? 1 : 0);
+                call.reply().integer(call.state().transactions().committed().isEmpty() && slots.end() ? 1 : 0);
             }
             case "6FENCE" -> fence(call);
             case "4GIVEN" -> given(call);
@@ -101,7 +102,7 @@ public final class SlotCommands {
     }
 
     private static void show(Call call) {
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         List<String> words = new ArrayList<>();
         words.add(Integer.toString(slots.version()));
         words.add(Slots.text(slots.held()));
@@ -120,7 +121,7 @@ public final class SlotCommands {
 
     /** Those whose keys it shows, and its version; nothing as long as it has the slots that it was founded with. */
     private static void held(Call call) {
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         if (slots.version() == 0) {
             call.reply().array(0);
         } else {
@@ -135,10 +136,10 @@ public final class SlotCommands {
 
     private static void order(Call call) {
         Args args = call.args();
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         BitSet own = Slots.parse(args.text(3));
         BitSet desired = Slots.parse(args.text(5));
-        if (call.keyspace().source().isFollowed()) {
+        if (call.state().source().isFollowed()) {
             call.reply().error("ERR the cluster follows another server: slots can move when that has ended");
             return;
         }
@@ -158,22 +159,22 @@ public final class SlotCommands {
 
     private static void fence(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         BitSet leaving = Slots.parse(args.text(5));
-        boolean done = keyspace.slots().fence(number(args, 3), (int) number(args, 4), leaving);
+        boolean done = state.slots().fence(number(args, 3), (int) number(args, 4), leaving);
         if (done) {
-            keyspace.waiters().moveAway(leaving);
-            keyspace.readers().moveAway(leaving);
+            state.waiters().moveAway(leaving);
+            state.readers().moveAway(leaving);
         }
         call.reply().integer(done ? 1 : 0);
     }
 
     private static void given(Call call) {
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         SlotStates.Outgoing gone = slots.outgoing();
         boolean done = slots.given(number(call.args(), 3));
         if (done && gone != null) {
-            call.keyspace().marks().leave(gone.slots());
+            call.state().marks().leave(gone.slots());
         }
         call.reply().integer(done ? 1 : 0);
     }
@@ -185,7 +186,7 @@ public final class SlotCommands {
         if (args.count() == 8 && args.is(2, "TAKE")) {
             take(call);
         } else if (args.is(2, "PUT") && (args.count() - 6) % ENTRY_WORDS == 0) {
-            SlotStates slots = call.keyspace().slots();
+            SlotStates slots = call.state().slots();
             int source = (int) number(args, 3);
             int piece = (int) number(args, 5);
             boolean next = slots.tryAccept(source, number(args, 4), piece);
@@ -201,15 +202,15 @@ public final class SlotCommands {
     // Replies how many slots the group has by now, -1: the attempt does not begin.
     private static void take(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         BitSet coming = Slots.parse(args.text(7));
-        keyspace.slots().begin(Slots.parse(args.text(3)));
-        boolean taken = !keyspace.source().isFollowed()
-                && keyspace.slots().take((int) number(args, 4), number(args, 5), (int) number(args, 6), coming);
+        state.slots().begin(Slots.parse(args.text(3)));
+        boolean taken = !state.source().isFollowed()
+                && state.slots().take((int) number(args, 4), number(args, 5), (int) number(args, 6), coming);
         if (taken) {
-            keyspace.slots().sweep(coming, keyspace::removeKeys);
+            state.slots().sweep(coming, state.keyspace()::removeKeys);
         }
-        call.reply().integer(taken ? keyspace.slots().held().cardinality() : -1);
+        call.reply().integer(taken ? state.slots().held().cardinality() : -1);
     }
 
     private static void put(Call call, int from) {
@@ -231,33 +232,33 @@ public final class SlotCommands {
 
     private static void own(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         int source = (int) number(args, 3);
         long attempt = number(args, 4);
         // One that comes again, or behind a gap, changes nothing.
-        if (!keyspace.slots().tryAccept(source, attempt, (int) number(args, 5))) {
-            say(call, keyspace.slots().refuse(source, attempt));
+        if (!state.slots().tryAccept(source, attempt, (int) number(args, 5))) {
+            say(call, state.slots().refuse(source, attempt));
             return;
         }
         put(call, 8);
-        keyspace.marks().raise(number(args, 6));
-        advanceTime(keyspace, number(args, 7));
-        say(call, keyspace.slots().own(source, attempt));
+        state.marks().raise(number(args, 6));
+        advanceTime(state, number(args, 7));
+        say(call, state.slots().own(source, attempt));
     }
 
     /** What was dead for clients of the source stays dead, also where this group's time is behind. */
-    private static void advanceTime(Keyspace keyspace, long sourceMillis) {
-        long now = keyspace.logMillis();
+    private static void advanceTime(ReplicaState state, long sourceMillis) {
+        long now = state.keyspace().logMillis();
         if (sourceMillis <= now) {
             return;
         }
-        keyspace.time(sourceMillis, sourceMillis);
-        BitSet coming = keyspace.slots().coming();
-        for (int i = 0; i < keyspace.databases(); i++) {
+        state.keyspace().time(sourceMillis, sourceMillis);
+        BitSet coming = state.slots().coming();
+        for (int i = 0; i < state.keyspace().databases(); i++) {
             for (int slot = coming.nextSetBit(0); slot >= 0; slot = coming.nextSetBit(slot + 1)) {
-                keyspace.database(i).purgeExpired(slot);
+                state.keyspace().database(i).purgeExpired(slot);
             }
         }
-        keyspace.time(now, now);
+        state.keyspace().time(now, now);
     }
 }

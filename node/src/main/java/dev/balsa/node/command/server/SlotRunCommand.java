@@ -13,8 +13,10 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.state.SlotStates;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
@@ -31,7 +33,7 @@ public final class SlotRunCommand {
     public static final long ANY_SIZE = -1;
 
     static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
-            .internal()
+            .internal().requires(Feature.LARGE_VALUE_MIGRATION)
             .doc("7.2.0", "that of the commands", "Brings large values of slots that move to this group.");
 
     private static final int HEAD_WORDS = 5;
@@ -56,7 +58,7 @@ public final class SlotRunCommand {
             call.reply().error(CommandError.SYNTAX);
             return;
         }
-        SlotStates slots = call.keyspace().slots();
+        SlotStates slots = call.state().slots();
         int source = (int) args.number(2);
         long attempt = args.number(3);
         int piece = (int) args.number(4);
@@ -73,22 +75,22 @@ public final class SlotRunCommand {
 
     private static boolean runAll(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
-        BitSet coming = keyspace.slots().coming();
-        Call inner = new Call(keyspace, new Args(), new RespWriter(256), call.context());
-        long now = keyspace.logMillis();
+        ReplicaState state = call.state();
+        BitSet coming = state.slots().coming();
+        Call inner = new Call(state, new Args(), new RespWriter(256), call.context());
+        long now = state.keyspace().logMillis();
         boolean fits = true;
         try {
             for (int i = HEAD_WORDS; fits && i < args.count(); i += COMMAND_WORDS) {
                 long database = args.number(i);
-                keyspace.time(args.number(i + 1), args.number(i + 1));
+                state.keyspace().time(args.number(i + 1), args.number(i + 1));
                 int from = args.offset(i + 3);
-                fits = database >= 0 && database < keyspace.databases()
+                fits = database >= 0 && database < state.keyspace().databases()
                         && RespArrays.decode(args.array(), from, from + args.length(i + 3), inner.args()) > 0
                         && run(inner.next((int) database, call.seed()), coming, args.number(i + 2));
             }
         } finally {
-            keyspace.time(now, now);
+            state.keyspace().time(now, now);
         }
         return fits;
     }

@@ -13,9 +13,10 @@ import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.SourcePosition;
+import dev.balsa.node.state.SourcePosition;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class SourceCommands {
     /** An older member would not know them, and have other data. */
     static final Row FOLLOW = write("follow", -4, SourceCommands::follow, NOSCRIPT, NO_MULTI).of("server")
-            .key("RW UPDATE", 2).silent().internal()
+            .key("RW UPDATE", 2).silent().internal().requires(Feature.FOLLOW)
             .doc("7.2.0", "O(1)", "Has a group follow another server, or no longer.");
     static final Row APPLY = write("apply", -5, SourceCommands::apply, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .key("RW UPDATE", 2).silent().internal()
@@ -66,7 +67,7 @@ public final class SourceCommands {
     // BALSA FOLLOW key BEGIN before id | MOVE id offset id offset ... | END id | VALUE database | WHERE
     private static void follow(Call call) {
         Args args = call.args();
-        SourcePosition source = call.keyspace().source();
+        SourcePosition source = call.state().source();
         long now = call.nowMillis();
         int replied = call.reply().length();
         if (args.is(3, "VALUE") && args.count() == 5) {
@@ -74,7 +75,7 @@ public final class SourceCommands {
             return;
         }
         if (args.is(3, "BEGIN") && args.count() == 6) {
-            if (call.keyspace().slots().isMoving()) {
+            if (call.state().slots().isMoving()) {
                 call.reply().error("ERR slots are moving between groups: wait for them, or balsa cluster cancel");
                 return;
             }
@@ -154,7 +155,7 @@ public final class SourceCommands {
     }
 
     private static void begin(Call call, String id) {
-        call.keyspace().waiters().endAll(Waiters.End.TERM);
+        call.state().waiters().endAll(Waiters.End.TERM);
         for (Args all : List.of(Args.of("FLUSHALL"), Args.of("FUNCTION", "FLUSH"))) {
             Command flush = call.context().commands().find(all);
             if (flush != null) {
@@ -162,13 +163,13 @@ public final class SourceCommands {
                 Execution.run(flush, call.with(all));
             }
         }
-        call.keyspace().source().begin(id);
+        call.state().source().begin(id);
     }
 
     // BALSA APPLY key id from [end database words word ...]: commands up to where the group stands are passed over.
     private static void apply(Call call) {
         Args args = call.args();
-        SourcePosition.Stream source = call.keyspace().source().find(args.text(3));
+        SourcePosition.Stream source = call.state().source().find(args.text(3));
         if (source == null) {
             call.reply().error("ERR the group does not follow that");
             return;
@@ -195,7 +196,7 @@ public final class SourceCommands {
     private static @Nullable String applyAll(Call call, SourcePosition.Stream source) {
         Args all = call.args();
         Args words = new Args();
-        Call inner = new Call(call.keyspace(), words, new RespWriter(256).limit(REPLY_BYTES_MAX), call.context());
+        Call inner = new Call(call.state(), words, new RespWriter(256).limit(REPLY_BYTES_MAX), call.context());
         int next = FIRST;
         for (int i = FIRST; i < all.count(); i = next) {
             if (i + 2 >= all.count()) {
@@ -236,7 +237,7 @@ public final class SourceCommands {
         RespWriter reply = inner.reply();
         reply.reset();
         Execution.run(command, inner);
-        inner.keyspace().markReadyKeys();
+        inner.state().markReadyKeys();
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
         return failed ? "'" + inner.cText(0) + "' replies "
                 + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1) : null;

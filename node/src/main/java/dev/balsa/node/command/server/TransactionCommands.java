@@ -74,17 +74,17 @@ public final class TransactionCommands {
             reply.error(MALFORMED);
             return;
         }
-        if (!transaction.admits(call.keyspace())) {
+        if (!transaction.admits(call.state())) {
             reply.nilArray();
             return;
         }
         Args args = new Args();
-        Call inner = new Call(call.keyspace(), args, reply, call.context());
+        Call inner = new Call(call.state(), args, reply, call.context());
         reply.array(transaction.commands());
         for (long k = 1; transaction.next(args); k++) {
             run(inner.next(transaction.database(), Transaction.seedOf(call.seed(), k)), reads);
             // Who waits is served at the end, but in the order in which the keys become ready.
-            call.keyspace().markReadyKeys();
+            call.state().markReadyKeys();
         }
     }
 
@@ -103,7 +103,7 @@ public final class TransactionCommands {
         Args args = call.args();
         call.reply().array(args.count() - 2L);
         for (int i = 2; i < args.count(); i++) {
-            call.reply().integer(call.keyspace().watch(
+            call.reply().integer(call.state().watch(
                     call.databaseIndex(), args.array(), args.offset(i), args.length(i)));
         }
     }
@@ -123,7 +123,7 @@ public final class TransactionCommands {
             if (!call.readsInteger(i + 2)) {
                 return;
             }
-            call.keyspace().marks().leave(database, args.array(), args.offset(i + 1), args.length(i + 1),
+            call.state().marks().leave(database, args.array(), args.offset(i + 1), args.length(i + 1),
                     call.number());
         }
         call.reply().ok();

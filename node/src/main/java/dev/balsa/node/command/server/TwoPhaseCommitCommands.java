@@ -19,9 +19,11 @@ import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.engine.state.TransactionTable;
-import dev.balsa.node.engine.state.TransactionTable.Change;
-import dev.balsa.node.engine.state.TransactionTable.Outcome;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.TransactionTable;
+import dev.balsa.node.state.TransactionTable.Change;
+import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
@@ -52,17 +54,17 @@ import org.jspecify.annotations.Nullable;
 final class TwoPhaseCommitCommands {
     static final Row PREPARE = write("lend", -8, call -> run(call, TwoPhaseCommitCommands::prepare), NOSCRIPT, NO_MULTI)
             .of("server")
-            .internal()
+            .internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "O(N), N = bytes", "Lends keys to a command that runs in another group.");
     static final Row PEEK = read("peek", -3, TwoPhaseCommitCommands::peek, NOSCRIPT, NO_MULTI).of("server").internal()
             .doc("7.2.0", "that of the command", "Reads a group that is lent as a whole.");
     static final Row COMMIT =
             write("settle", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI,
-            DENYOOM).of("server").internal()
+            DENYOOM).of("server").internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "that of the command", "Runs a command with keys that other groups have lent.");
     static final Row SETTLEFREE =
             write("settlefree", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server").internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "that of the command", "As SETTLE, for a command that needs no memory.");
     static final Row RETURN =
             write("return", -3, call -> run(call, TwoPhaseCommitCommands::release), NOSCRIPT, NO_MULTI)
@@ -74,7 +76,7 @@ final class TwoPhaseCommitCommands {
             .doc("7.2.0", "O(N), N = bytes", "Says what became of a command, or that it will never run.");
     static final Row COMMITTED =
             write("settled", -2, call -> run(call, TwoPhaseCommitCommands::committed), NOSCRIPT, NO_MULTI)
-            .of("server").internal()
+            .of("server").internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "O(N), N = commands", "Forgets commands whose keys are all back.");
 
     private static final String NOLOAN = "NOLOAN ";
@@ -97,7 +99,7 @@ final class TwoPhaseCommitCommands {
 
     private static void prepare(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         long id = id(call);
         var terms = new TransactionTable.Terms((int) number(args, 3, Integer.MAX_VALUE),
                 (int) number(args, 5, Integer.MAX_VALUE));
@@ -106,11 +108,11 @@ final class TwoPhaseCommitCommands {
         if (from == 0) {
             throw new IllegalArgumentException("malformed loan");
         }
-        if (keyspace.source().isFollowed()) {
+        if (state.source().isFollowed()) {
             call.reply().error(NOLOAN + "the cluster follows another server");
             return;
         }
-        if (!areUnchanged(args, from, keyspace)) {
+        if (!areUnchanged(args, from, state)) {
             call.reply().nilArray();
             return;
         }
@@ -119,7 +121,7 @@ final class TwoPhaseCommitCommands {
         for (int i = from; i < args.count(); i++) {
             slots.set(Slots.slot(args, i));
         }
-        if (!keyspace.transactions().prepare(id, terms, slots)) {
+        if (!state.transactions().prepare(id, terms, slots)) {
             call.reply().error("TRYAGAIN the keys are lent");
         } else {
             replyValues(call, args.is(CommandSlots.PREPARE_KIND_AT, "NAMES") ? args.count() : from, most);
@@ -167,38 +169,38 @@ final class TwoPhaseCommitCommands {
     }
 
     /** The watchers stay: their client leaves when all is over. */
-    private static boolean areUnchanged(Args args, int to, Keyspace keyspace) {
+    private static boolean areUnchanged(Args args, int to, ReplicaState state) {
         boolean unchanged = true;
         for (int i = CommandSlots.PREPARE_KIND_AT + 2; i < to; i += 3) {
-            int database = (int) number(args, i, keyspace.databases() - 1L);
+            int database = (int) number(args, i, state.keyspace().databases() - 1L);
             long mark = number(args, i + 2, Long.MAX_VALUE);
-            unchanged &= keyspace.marks().holds(database, args.array(), args.offset(i + 1), args.length(i + 1), mark,
-                    keyspace.logMillis());
+            unchanged &= state.marks().holds(database, args.array(), args.offset(i + 1), args.length(i + 1), mark,
+                    state.keyspace().logMillis());
         }
         return unchanged;
     }
 
     private static void release(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
+        ReplicaState state = call.state();
         if ((args.count() - 3) % VALUE_WORDS != 0) {
             throw new IllegalArgumentException("malformed return");
         }
-        if (!keyspace.transactions().giveBack(id(call))) {
+        if (!state.transactions().giveBack(id(call))) {
             call.reply().integer(0);
             return;
         }
         int at = 3;
         for (; at < args.count() && args.number(at + 2) == TransactionTable.COMMAND; at += VALUE_WORDS) {
-            repeat(call, (int) number(args, at, keyspace.databases() - 1L), args.copy(at + 3));
+            repeat(call, (int) number(args, at, state.keyspace().databases() - 1L), args.copy(at + 3));
         }
-        keyspace.transactions().remoteKeys().begin();
-        CrossGroupExecution.put(args, at, args.count(), keyspace);
-        keyspace.transactions().remoteKeys().end();
-        if (keyspace.transactions().takePassedOver()) {
-            keyspace.waiters().recheckAll();
+        state.transactions().remoteKeys().begin();
+        CrossGroupExecution.put(args, at, args.count(), state);
+        state.transactions().remoteKeys().end();
+        if (state.transactions().takePassedOver()) {
+            state.waiters().recheckAll();
         }
-        keyspace.readers().recheckAll();
+        state.readers().recheckAll();
         call.reply().integer(1);
     }
 
@@ -218,17 +220,17 @@ final class TwoPhaseCommitCommands {
 
     private static void commit(Call call) {
         Args args = call.args();
-        Keyspace keyspace = call.keyspace();
-        TransactionTable transactions = keyspace.transactions();
+        ReplicaState state = call.state();
+        TransactionTable transactions = state.transactions();
         long id = id(call);
-        CommitRequest commitRequest = CommitRequest.of(args, keyspace.databases());
+        CommitRequest commitRequest = CommitRequest.of(args, state.keyspace().databases());
         long began = number(args, 3, Long.MAX_VALUE);
         int protocol = (int) number(args, 4, 3);
         // Keys that are on their way here could not be told from the lent ones of their slot.
         boolean mixed = !commitRequest.wholes().isEmpty()
-                && keyspace.slots().coming().intersects(commitRequest.slots());
-        if (mixed || keyspace.source().isFollowed() || keyspace.slots().isEnded()
-                || !transactions.mayCommit(id, began, keyspace.logMillis())) {
+                && state.slots().coming().intersects(commitRequest.slots());
+        if (mixed || state.source().isFollowed() || state.slots().isEnded()
+                || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
             call.reply().error("VOID the keys were given back");
             return;
         }
@@ -239,7 +241,7 @@ final class TwoPhaseCommitCommands {
     }
 
     private static void outcome(Call call) {
-        TransactionTable transactions = call.keyspace().transactions();
+        TransactionTable transactions = call.state().transactions();
         long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
         @Nullable Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
         if (outcome == null && transactions.mayHaveForgotten(began)) {
@@ -273,7 +275,7 @@ final class TwoPhaseCommitCommands {
 
     private static void committed(Call call) {
         Args args = call.args();
-        TransactionTable transactions = call.keyspace().transactions();
+        TransactionTable transactions = call.state().transactions();
         transactions.see();
         if (args.count() == 4 && args.is(2, "UNHEARD")) {
             transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());

@@ -17,7 +17,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
-import dev.balsa.node.engine.state.SharedUsers;
+import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +90,7 @@ public final class UserCommands {
         if (!call.readsInteger(2)) {
             return;
         }
-        SharedUsers users = call.keyspace().cluster().users();
+        SharedUsers users = call.state().cluster().users();
         boolean done = call.number() == users.version();
         if (done) {
             TreeMap<String, String> changed = new TreeMap<>();
@@ -98,7 +98,7 @@ public final class UserCommands {
                 changed.put(args.text(i), args.text(i + 1));
             }
             users = users.with(changed);
-            call.keyspace().cluster(call.keyspace().cluster().with(users));
+            call.state().cluster(call.state().cluster().with(users));
         }
         call.reply().array(2 + 2L * users.rules().size());
         call.reply().integer(done ? 1 : 0);
@@ -107,7 +107,7 @@ public final class UserCommands {
 
     // BALSA GETUSERS: the version, names and rules.
     private static void getUsers(Call call) {
-        SharedUsers users = call.keyspace().cluster().users();
+        SharedUsers users = call.state().cluster().users();
         call.reply().array(1 + 2L * users.rules().size());
         append(users, call.reply());
     }

@@ -11,8 +11,8 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.Waiters;
-import dev.balsa.node.engine.Waiters.End;
+import dev.balsa.node.state.Waiters;
+import dev.balsa.node.state.Waiters.End;
 import dev.balsa.proto.resp.Args;
 
 /** What groups say to themselves of clients that wait. */
@@ -55,7 +55,7 @@ final class WaitingCommands {
     // BALSA RECHECK
     private static void recheck(Call call) {
         if (call.isLevel3()) {
-            call.keyspace().waiters().recheckGroups();
+            call.state().waiters().recheckGroups();
         }
         call.reply().ok();
     }
@@ -67,7 +67,7 @@ final class WaitingCommands {
         }
         for (End how : End.values()) {
             if (how != End.TERM && call.args().is(3, how.name())) {
-                call.reply().integer(call.keyspace().waiters().end(call.number(), how) ? 1 : 0);
+                call.reply().integer(call.state().waiters().end(call.number(), how) ? 1 : 0);
                 return;
             }
         }

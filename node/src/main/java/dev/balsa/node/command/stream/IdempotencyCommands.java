@@ -14,6 +14,7 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.IdempotentProducers;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -26,10 +27,10 @@ import java.util.Locale;
 /** Idempotent producers of streams: XCFGSET, XIDMPRECORD, and the options IDMP and IDMPAUTO of XADD. */
 public final class IdempotencyCommands {
     public static final List<Command> TABLE = table(
-            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream").level3().silent().key("RW UPDATE", 1)
+            write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream").requires(Feature.LEVEL_3).silent().key("RW UPDATE", 1)
                     .syntax("key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]")
                     .doc("8.6.0", "O(1)", "Sets how long and how many idempotent IDs a stream remembers."),
-            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream").level3().silent()
+            write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream").requires(Feature.LEVEL_3).silent()
                     .key("RW UPDATE", 1).internal().syntax("key pid iid stream-id")
                     .doc("8.6.2", "O(1)", "Records the idempotent ID of an existing entry."));
 

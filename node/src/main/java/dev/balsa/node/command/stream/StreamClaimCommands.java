@@ -16,6 +16,7 @@ import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class StreamClaimCommands {
                             + "id]")
                     .doc("5.0.0", "O(log N) for each id, N = pending entries",
                             "Gives pending entries to another consumer."),
-            write("xnack", -7, StreamRelease::run, FAST).of("stream").level3().silent()
+            write("xnack", -7, StreamRelease::run, FAST).of("stream").requires(Feature.LEVEL_3).silent()
                     .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
                     .syntax("key group mode=(SILENT | FAIL | FATAL) IDS ids=(numids:integer id...) "
                             + "[RETRYCOUNT count:integer] [FORCE]")

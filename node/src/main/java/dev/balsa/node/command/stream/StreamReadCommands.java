@@ -16,13 +16,13 @@ import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.Waiters;
 import dev.balsa.node.engine.value.IdMap;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.ByteBuffer;
@@ -154,7 +154,7 @@ public final class StreamReadCommands {
                 Stream stream = Streams.at(call.db(), call.find(key));
                 long delivered = stream.group(findGroup(stream)).firstDeliveryAfter(call.nowMillis() - minIdleMillis);
                 if (delivered < Long.MAX_VALUE - minIdleMillis) {
-                    call.keyspace().waiters().recheckAt(delivered + minIdleMillis);
+                    call.state().waiters().recheckAt(delivered + minIdleMillis);
                 }
             }
             return true;

@@ -17,6 +17,7 @@ import dev.balsa.node.command.call.LongDouble;
 import dev.balsa.node.command.call.Strings;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.value.Decimal;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
@@ -39,7 +40,7 @@ public final class CounterCommands {
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key decrement:integer")
                     .doc("1.0.0", "O(1)", "Subtracts a number from the integer in a key; a missing key counts as 0."),
-            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").level3()
+            write("increx", -2, BoundedIncrement::run, DENYOOM, FAST).of("string").requires(Feature.LEVEL_3)
                     .events(BoundedIncrement::announce).export(Export.WHAT_IS_LEFT).key("RW ACCESS UPDATE", 1)
                     .syntax("key [increment=(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] [LBOUND "
                             + "lowerbound] [UBOUND upperbound] [expiration=(EX seconds:integer | PX "

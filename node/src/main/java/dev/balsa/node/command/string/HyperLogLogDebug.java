@@ -5,6 +5,7 @@ import static dev.balsa.node.engine.Keyspace.MISSING;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.value.HyperLogLog;
+import dev.balsa.proto.log.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -73,7 +74,7 @@ public final class HyperLogLogDebug {
 
     /** A node of an older version refuses it, and would keep another form of the value. */
     private static void makeDense(Call call, boolean dense) {
-        if (!dense && !call.keyspace().scripts().seenAs72()) {
+        if (!dense && !call.state().features().contains(Feature.REDIS_7_2_EFFECTS)) {
             call.reply().error(OLD_NODES);
             return;
         }

@@ -27,6 +27,7 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.proto.command.KeySpec;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class StringCommands {
                             + "ifdne-digest)]")
                     .doc("8.4.0", "O(1) by value, O(N) by digest, N = length of the string",
                             "Removes a key if its string value or the digest of it is, or is not, the given one."),
-            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").level3()
+            write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").requires(Feature.LEVEL_3)
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
                     .key("RM DELETE", 1).syntax("key value")
                     .doc("9.0.0", "O(1)", "Removes a key if its string value is the given one."),

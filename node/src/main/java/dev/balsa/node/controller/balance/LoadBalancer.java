@@ -2,15 +2,15 @@ package dev.balsa.node.controller.balance;
 
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.state.ClusterMetadata;
-import dev.balsa.node.engine.state.ClusterSpec;
-import dev.balsa.node.engine.state.PlacementPolicy;
 import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.observe.StatusReply;
 import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.reshard.Groups;
 import dev.balsa.node.reshard.NodeStatusClient;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -105,7 +105,7 @@ public final class LoadBalancer {
             busy = true;
             Thread.ofVirtual().name("balsa-balance").start(() -> {
                 try {
-                    next = step(Groups.get(first.between(Keyspace::cluster)), after);
+                    next = step(Groups.get(first.between(ReplicaState::cluster)), after);
                 } catch (IOException | RuntimeException e) {
                     next = waits(String.valueOf(e.getMessage()));
                 } catch (InterruptedException e) {

@@ -1,6 +1,5 @@
 package dev.balsa.node.engine.rdb;
 
-import dev.balsa.node.engine.state.SlotStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,12 +15,20 @@ import java.util.TreeMap;
  * Single use.
  */
 public final class RdbMerge {
-    /** The field that says which slots a group had. */
-    public static final String SLOTS_FIELD = "balsa-slots";
+    /** Interprets the AUX field that records which slots the group of a file had. An absent field is empty. */
+    public interface Ownership {
+        String field();
+
+        boolean hasSlots(byte[] field);
+
+        /** Whether each key is in exactly one of the files, given the field of each group. */
+        boolean isConsistent(SortedMap<Integer, byte[]> fields);
+    }
 
     private static final int COPY_BYTES = 1 << 18;
     private static final int END_BYTES = 1 + RdbFormat.CHECKSUM_BYTES;
 
+    private final Ownership ownership;
     private final Map<String, byte[]> fields = new LinkedHashMap<>();
     private final TreeMap<Integer, byte[]> slots = new TreeMap<>();
     private final RdbOutput functions = new RdbOutput(64);
@@ -29,7 +36,9 @@ public final class RdbMerge {
     private long usedBytes;
     private int version;
 
-    private RdbMerge() {}
+    private RdbMerge(Ownership ownership) {
+        this.ownership = ownership;
+    }
 
     /**
      * Writes to a channel, without forcing it.
@@ -37,14 +46,14 @@ public final class RdbMerge {
      * @param files by their groups
      * @param fields further ones for its head
      */
-    public static void write(SortedMap<Integer, FileChannel> files, Map<String, byte[]> fields, FileChannel into,
-            RdbProgress progress) throws IOException {
-        RdbMerge merge = new RdbMerge();
+    public static void write(SortedMap<Integer, FileChannel> files, Ownership ownership, Map<String, byte[]> fields,
+            FileChannel into, RdbProgress progress) throws IOException {
+        RdbMerge merge = new RdbMerge(ownership);
         TreeMap<Integer, Long> keysAt = new TreeMap<>();
         for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
             keysAt.put(file.getKey(), merge.readHead(file.getValue(), file.getKey(), keysAt.isEmpty()));
         }
-        if (!SlotStates.fit(merge.slots)) {
+        if (!ownership.isConsistent(merge.slots)) {
             throw new IOException("slots are on their way from group to group: try again when they have arrived");
         }
         merge.fields.putAll(fields);
@@ -76,26 +85,24 @@ public final class RdbMerge {
                 in.readString();
                 byte[] value = in.copyOfString();
                 readField(name, value, first);
-                if (name.equals(SLOTS_FIELD)) {
+                if (name.equals(ownership.field())) {
                     slots.put(group, value);
                 }
             } else if (opcode == RdbFormat.OPCODE_FUNCTION2) {
                 in.readString();
-                if (!hasFunctions && hasSlots(group)) {
+                if (!hasFunctions && providesFunctions(group)) {
                     FunctionPayload.write(in.copyOfString(), functions);
                 }
             } else {
-                hasFunctions |= hasSlots(group);
+                hasFunctions |= providesFunctions(group);
                 return at;
             }
         }
     }
 
-    /** One that has none may have missed which functions there are. */
-    private boolean hasSlots(int group) {
-        SlotStates states = new SlotStates();
-        states.restore(slots.getOrDefault(group, new byte[0]));
-        return states.version() == 0 || !states.held().isEmpty();
+    /** A group without slots may have missed changes of the functions. */
+    private boolean providesFunctions(int group) {
+        return ownership.hasSlots(slots.getOrDefault(group, new byte[0]));
     }
 
     private void readField(String name, byte[] value, boolean first) {

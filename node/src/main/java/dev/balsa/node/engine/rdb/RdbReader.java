@@ -182,7 +182,7 @@ public final class RdbReader {
             case RdbFormat.OPCODE_IDLE -> idleSeconds = in.readLength();
             case RdbFormat.OPCODE_FUNCTION2 -> {
                 in.readString();
-                keyspace.scripts().library(in.copyOfString());
+                keyspace.libraries().add(in.copyOfString());
             }
             case RdbFormat.OPCODE_SLOT_INFO -> {
                 in.readLength();

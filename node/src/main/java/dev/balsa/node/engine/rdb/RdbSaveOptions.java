@@ -1,15 +1,13 @@
 package dev.balsa.node.engine.rdb;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
- * What a file is written with. Immutable if the map is left alone.
+ * What a file is written with. Immutable.
  *
  * @param createdSeconds time of creation since 1970, for the field {@code ctime}: the engine has no clock
  * @param usedBytes for the field {@code used-mem}
- * @param fields further AUX fields, written in their order; Redis ignores names it does not know
+ * @param fields further AUX fields
  * @param compress whether strings of more than 20 bytes are compressed by LZF where that makes them smaller. Off: it
  *     multiplies the CPU time of a save
  * @param progress told about once per MiB; a {@link Throttle} slows the writer down
@@ -18,23 +16,23 @@ import java.util.function.Consumer;
 public record RdbSaveOptions(
         long createdSeconds,
         long usedBytes,
-        SequencedMap<String, byte[]> fields,
+        AuxFields fields,
         boolean compress,
         RdbProgress progress,
         RdbDialect dialect,
         Consumer<String> lost) {
     /** A file that holds everything. */
-    public RdbSaveOptions(long createdSeconds, long usedBytes, SequencedMap<String, byte[]> fields, boolean compress,
+    public RdbSaveOptions(long createdSeconds, long usedBytes, AuxFields fields, boolean compress,
             RdbProgress progress) {
         this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.REDIS_8_8, _ -> {});
     }
 
     /** No fields of our own, no compression, full speed. */
     public static RdbSaveOptions plain(long createdSeconds, long usedBytes) {
-        return new RdbSaveOptions(createdSeconds, usedBytes, new LinkedHashMap<>(), false, RdbProgress.NONE);
+        return new RdbSaveOptions(createdSeconds, usedBytes, AuxFields.NONE, false, RdbProgress.NONE);
     }
 
-    public RdbSaveOptions withFields(SequencedMap<String, byte[]> fields) {
+    public RdbSaveOptions withFields(AuxFields fields) {
         return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lost);
     }
 

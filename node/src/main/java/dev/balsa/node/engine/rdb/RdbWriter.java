@@ -3,19 +3,16 @@ package dev.balsa.node.engine.rdb;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.ValueType;
-import dev.balsa.node.engine.state.LongCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
 
 /*
  *     "REDIS0010"
  *     AUX   redis-ver, redis-bits, ctime, used-mem, aof-base, balsa-forms, then our own
- *     AUX   balsa-long-command, then its bytes in pieces          if one ever came in parts
  *     FUNCTION2  code                                             for each library
  *     SELECTDB n   RESIZEDB keys deadlines                        for each database with keys
  *         [AUX balsa-next form]  [EXPIRETIME_MS millis]  type  key  value
@@ -33,7 +30,6 @@ import java.util.Map;
 public final class RdbWriter {
     /** The Redis version whose formats and replies we follow; tools show it. */
     private static final String REDIS_VERSION = "7.2.0";
-    private static final int LONG_COMMAND_PIECE_BYTES = 1 << 20;
 
     private final RdbOutput out;
     private final Snapshot snapshot;
@@ -80,13 +76,12 @@ public final class RdbWriter {
         writeField("used-mem", options.usedBytes());
         writeField("aof-base", 0);
         writeField(RdbFormat.FORMS_FIELD, 1);
-        for (Map.Entry<String, byte[]> field : options.fields().entrySet()) {
+        options.fields().writeTo((name, value, offset, length) -> {
             out.writeByte(RdbFormat.OPCODE_AUX);
-            out.writeString(field.getKey());
-            out.writeString(field.getValue(), field.getValue().length);
-        }
-        writeLongCommand(snapshot.longCommand());
-        for (byte[] code : snapshot.scripts().libraries().values()) {
+            out.writeString(name);
+            out.writeString(MemorySegment.ofArray(value), offset, length);
+        });
+        for (byte[] code : snapshot.libraries().values()) {
             FunctionPayload.write(code, out);
         }
         snapshot.forEach(this::visit);
@@ -96,21 +91,6 @@ public final class RdbWriter {
         }
         out.writeChecksum();
         return out.flush();
-    }
-
-    /** In pieces, so that nobody needs its memory twice. */
-    private void writeLongCommand(LongCommand.View command) throws IOException {
-        if (command.id() == 0) {
-            return;
-        }
-        writeField(LongCommand.FIELD, command.head());
-        MemorySegment bytes = MemorySegment.ofArray(command.bytes().array());
-        for (int at = 0; at < command.arrived(); at += LONG_COMMAND_PIECE_BYTES) {
-            out.writeByte(RdbFormat.OPCODE_AUX);
-            out.writeString(LongCommand.BYTES_FIELD);
-            int length = Math.min(LONG_COMMAND_PIECE_BYTES, command.arrived() - at);
-            out.writeString(bytes, (long) command.bytes().start() + at, length);
-        }
     }
 
     private void writeField(String name, String value) throws IOException {

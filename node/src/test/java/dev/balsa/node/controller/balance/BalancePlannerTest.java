@@ -3,7 +3,7 @@ package dev.balsa.node.controller.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.engine.state.PlacementPolicy;
+import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.ArrayList;
 import java.util.HashMap;

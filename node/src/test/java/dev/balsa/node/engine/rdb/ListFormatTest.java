@@ -2,11 +2,11 @@ package dev.balsa.node.engine.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.Listpack;
@@ -44,7 +44,7 @@ class ListFormatTest {
             saved.limits(lower);
             loaded.limits(lower);
             Path file = directory.resolve("dump.rdb");
-            StateDigest before = RdbTest.digest(saved);
+            DataDigest before = RdbTest.digest(saved);
             try (Snapshot snapshot = saved.snapshot()) {
                 RdbWriter.save(snapshot, file, RdbSaveOptions.plain(1, 1).withCompression());
             }

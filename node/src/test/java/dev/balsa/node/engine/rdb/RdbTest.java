@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.testkit.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,8 +46,8 @@ class RdbTest {
                     Keyspace loaded = keyspace()) {
                 SequencedMap<String, byte[]> fields = new LinkedHashMap<>();
                 fields.put("balsa-index", new byte[] {0, -1, 10, 13});
-                RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes()).withFields(fields);
-                StateDigest digest = digest(keyspace);
+                RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes()).withFields(AuxFields.of(fields));
+                DataDigest digest = digest(keyspace);
                 Path file = save(keyspace, compress ? options.withCompression() : options);
                 Fields heard = new Fields();
                 long keys = RdbReader.load(file, loaded, heard);
@@ -66,9 +66,9 @@ class RdbTest {
         try (Keyspace keyspace = filled(10, 1)) {
             Database database = keyspace.database(0);
             byte[] key = bytes("one more");
-            StateDigest before = digest(keyspace);
+            DataDigest before = digest(keyspace);
             database.setString(key, 0, key.length, bytes("7"), 0, 1, 0);
-            StateDigest asNumber = digest(keyspace);
+            DataDigest asNumber = digest(keyspace);
             database.remove(key, 0, key.length);
             assertThat(digest(keyspace)).isEqualTo(before);
             database.setRange(key, 0, key.length, 0, bytes("7"), 0, 1);
@@ -318,9 +318,9 @@ class RdbTest {
         return Files.write(file, bytes);
     }
 
-    static StateDigest digest(Keyspace keyspace) {
+    static DataDigest digest(Keyspace keyspace) {
         try (Snapshot snapshot = keyspace.snapshot()) {
-            return StateDigest.of(snapshot);
+            return DataDigest.of(snapshot);
         }
     }
 

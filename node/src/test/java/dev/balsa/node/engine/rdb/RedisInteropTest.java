@@ -2,10 +2,10 @@ package dev.balsa.node.engine.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
@@ -91,7 +91,7 @@ class RedisInteropTest {
                 RdbWriter.save(snapshot, directory.resolve("dump.rdb"), RdbSaveOptions.plain(1, 1));
             }
             check(directory.resolve("dump.rdb"));
-            StateDigest digest = RdbTest.digest(keyspace);
+            DataDigest digest = RdbTest.digest(keyspace);
             try (Redis redis = start(directory, "no")) {
                 assertThat(redis.call("DBSIZE")).isEqualTo("5000");
                 for (int i = 0; i < 5_000; i += 13) {

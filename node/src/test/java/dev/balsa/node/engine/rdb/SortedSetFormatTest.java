@@ -2,12 +2,12 @@ package dev.balsa.node.engine.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.ScoredMembers;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.SortedSets;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class SortedSetFormatTest {
         sets.remove(0, 190);
         assertThat(encoding(database, "shrunk")).isEqualTo("skiplist");
         Path file = directory.resolve("dump.rdb");
-        StateDigest digest = RdbTest.digest(keyspace);
+        DataDigest digest = RdbTest.digest(keyspace);
         try (Snapshot snapshot = keyspace.snapshot()) {
             RdbWriter.save(snapshot, file, RdbSaveOptions.plain(1, 1));
         }
@@ -128,7 +128,7 @@ class SortedSetFormatTest {
                     damaged[at] ^= (byte) (1 << random.nextInt(8));
                 }
                 long used = keyspace.usedBytes();
-                StateDigest before = i % 100 == 0 ? RdbTest.digest(keyspace) : null;
+                DataDigest before = i % 100 == 0 ? RdbTest.digest(keyspace) : null;
                 DumpPayload.Restored restored = restore("fuzzed", payload(damaged));
                 byte[] fuzzed = RdbTest.bytes("fuzzed");
                 if (restored == DumpPayload.Restored.DONE) {

@@ -2,9 +2,9 @@ package dev.balsa.node.engine.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.StateDigest;
 import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.Listpack;
@@ -32,7 +32,7 @@ class StreamFuzzTest {
             Database database = keyspace.database(0);
             fill(Streams.create(keyspace, database, KEY, 0, KEY.length));
             byte[] payload = DumpPayload.dump(database, database.find(KEY, 0, KEY.length));
-            StateDigest before = RdbTest.digest(keyspace);
+            DataDigest before = RdbTest.digest(keyspace);
             int body = payload.length - 10;
             int refused = 0;
             for (int i = 0; i < body; i++) {
@@ -54,7 +54,7 @@ class StreamFuzzTest {
     }
 
     /** Whether it was taken; a stream that was taken is read from end to end, one that was not has left nothing. */
-    private static boolean restore(Keyspace keyspace, byte[] payload, StateDigest before) {
+    private static boolean restore(Keyspace keyspace, byte[] payload, DataDigest before) {
         Database database = keyspace.database(0);
         long heap = keyspace.space().heapBytes();
         DumpPayload.Restored restored = DumpPayload.restore(payload, 0, payload.length, database, TO, 0);

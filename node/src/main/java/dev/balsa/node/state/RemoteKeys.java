@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,5 +1,9 @@
-package dev.balsa.node.engine;
+package dev.balsa.node.state;
 
+import dev.balsa.node.engine.Database;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.ValueType;
+import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -245,7 +249,7 @@ public final class Waiters {
         for (Waiter waiter : List.copyOf(all.sequencedValues())) {
             for (Key key : waiter.keys) {
                 byte[] name = key.copy();
-                if (slots.get(KeyHash.slot(name, 0, name.length))) {
+                if (slots.get(Slots.slot(name, 0, name.length))) {
                     end(waiter.id, End.MOVED);
                     break;
                 }
@@ -393,6 +397,11 @@ public final class Waiters {
             put(to, ByteBuffer.wrap(waiter.command));
         }
         return Arrays.copyOf(to.array(), to.position());
+    }
+
+    /** Returns the part of {@link #toBytes} that a digest covers: nothing unless a command waits. */
+    static byte[] digested(byte[] encoded) {
+        return encoded.length > 2 * Long.BYTES ? encoded : new byte[0];
     }
 
     private static void put(ByteBuffer to, @Nullable ByteBuffer some) {

@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state.metadata;
 
 /**
  * What the nodes of the cluster share beside keys: part of the replicated state of its first group, as it was at the

@@ -1,5 +1,7 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
+import dev.balsa.node.engine.SlotFilter;
+import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +34,30 @@ import org.jspecify.annotations.Nullable;
  * Which slots a group has: part of its replicated state. Until slots have moved for the first time the {@link #version}
  * is 0, and the group has those that the cluster was founded with. Owned by the engine thread.
  */
-public final class SlotStates {
+public final class SlotStates implements SlotFilter {
+    /** The AUX field of a snapshot that holds {@link #toBytes}. */
+    public static final String FIELD = "balsa-slots";
+
+    /** Interprets {@link #FIELD} when the snapshots of several groups are merged. */
+    public static final RdbMerge.Ownership OWNERSHIP = new RdbMerge.Ownership() {
+        @Override
+        public String field() {
+            return FIELD;
+        }
+
+        @Override
+        public boolean hasSlots(byte[] field) {
+            SlotStates states = new SlotStates();
+            states.restore(field);
+            return states.version == 0 || !states.held.isEmpty();
+        }
+
+        @Override
+        public boolean isConsistent(SortedMap<Integer, byte[]> fields) {
+            return fit(fields);
+        }
+    };
+
     /** What a target says of an attempt. */
     public enum Outcome { OPEN, OWNED, REFUSED }
 
@@ -80,6 +105,11 @@ public final class SlotStates {
         return version;
     }
 
+    @Override
+    public boolean isActive() {
+        return version != 0;
+    }
+
     /** Who hears of slots that have come. */
     public void listener(Listener listener) {
         this.listener = listener;
@@ -95,7 +125,7 @@ public final class SlotStates {
         return version == 0 || held.cardinality() == Slots.COUNT;
     }
 
-    /** Whether keys of the slot are nobody's business: they are coming, or not the group's any more. */
+    @Override
     public boolean hides(int slot) {
         return version != 0 && !held.get(slot) && !isLeaving(slot) && !visited.get(slot);
     }
@@ -105,7 +135,7 @@ public final class SlotStates {
         visited = slots;
     }
 
-    /** Whether there may be keys in slots that are hidden. */
+    @Override
     public boolean mayHide() {
         return !left.isEmpty() || isReceiving();
     }
@@ -395,32 +425,26 @@ public final class SlotStates {
 
     // -- keys that are left over: housekeeping of each replica, no part of the state ------------------------------
 
-    /** Slots whose keys are to be removed when there is time. */
+    @Override
     public BitSet left() {
         return left;
     }
 
-    /** Removes keys of a slot, at most {@code limit}; returns how many. */
-    @FunctionalInterface
-    public interface Broom {
-        int remove(int slot, int limit);
-    }
-
-    /** Removes at most {@code limit} keys that are left over; returns how many. */
-    public int sweep(int limit, Broom broom) {
+    @Override
+    public int sweep(int limit, KeyRemover remover) {
         int removed = 0;
         for (int slot = left.nextSetBit(0); slot >= 0 && removed < limit; slot = left.nextSetBit(slot + 1)) {
-            removed += broom.remove(slot, limit - removed);
+            removed += remover.remove(slot, limit - removed);
             left.set(slot, removed == limit);
         }
         return removed;
     }
 
     /** Removes what is left of slots that are coming again. */
-    public void sweep(BitSet slots, Broom broom) {
+    public void sweep(BitSet slots, KeyRemover remover) {
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
             if (left.get(slot)) {
-                broom.remove(slot, Integer.MAX_VALUE);
+                remover.remove(slot, Integer.MAX_VALUE);
                 left.clear(slot);
             }
         }

@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state.metadata;
 
 /**
  * The map of the cluster's nodes and groups: part of the replicated state of its first group, absent in the others.

@@ -1,9 +1,5 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.state.LongCommand;
-import dev.balsa.node.engine.state.Scripts;
-import dev.balsa.node.engine.state.SessionTable;
-import dev.balsa.node.engine.state.TransactionTable;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeValue;
@@ -15,40 +11,37 @@ import java.nio.ByteOrder;
 import java.util.Locale;
 
 /**
- * A 128-bit digest of what a keyspace holds: database, key, type, value and deadline of each live key, who waits,
- * scripts and functions, whatever the order they were written in and however they are kept (a number and its text are
- * the same value). Two replicas at the same log index have the same digest. It finds mistakes, not forgeries.
- * Immutable.
+ * A 128-bit digest of a keyspace: the database, name, type, value and expiry time of each live key, and the function
+ * libraries. The digest is independent of the order of writes and of encodings. It detects faults, not forgeries.
  *
  * @param high sum over the keys of their first hash
  * @param low sum over the keys of their second hash
  * @param keys how many live keys there are
  */
-public record StateDigest(long high, long low, long keys) {
+public record DataDigest(long high, long low, long keys) {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final long P0 = 0x9e37_79b9_7f4a_7c15L;
     private static final long P1 = 0xbb67_ae85_84ca_a73bL;
     private static final long P2 = 0x243f_6a88_85a3_08d3L;
 
-    /** The digest of a view; reads it to its end. */
-    public static StateDigest of(Snapshot snapshot) {
+    /** Returns the digest of a view, which it reads to the end. */
+    public static DataDigest of(Snapshot snapshot) {
         Sum sum = new Sum(snapshot.logMillis());
         snapshot.forEach(sum);
-        if (!snapshot.hasNoWaiters()) {
-            sum.part(snapshot.waiters());
+        DataDigest digest = new DataDigest(sum.high, sum.low, sum.keys);
+        for (byte[] code : snapshot.libraries().values()) {
+            digest = digest.plus(0, code, 0, code.length);
         }
-        if (snapshot.slots().length > 0) {
-            sum.part(snapshot.slots());
+        return digest;
+    }
+
+    /** Returns this digest with a further part. The order of parts does not matter, and an empty part adds nothing. */
+    public DataDigest plus(long seed, byte[] part, int offset, int length) {
+        if (length == 0) {
+            return this;
         }
-        if (snapshot.sessions().length > 0) {
-            sum.part(SessionTable.withoutReplies(snapshot.sessions()));
-        }
-        if (snapshot.transactions().length > 0) {
-            sum.part(TransactionTable.withoutReplies(snapshot.transactions()));
-        }
-        sum.longCommand(snapshot.longCommand());
-        sum.scripts(snapshot.scripts());
-        return new StateDigest(sum.high, sum.low, sum.keys);
+        long hashed = Sum.hash(P2 ^ seed, MemorySegment.ofArray(part), offset, length);
+        return new DataDigest(high + Sum.fold(hashed ^ P1, P0), low + Sum.fold(hashed ^ P2, P1), keys);
     }
 
     /** 32 hexadecimal digits. */
@@ -68,29 +61,6 @@ public record StateDigest(long high, long low, long keys) {
 
         Sum(long logMillis) {
             this.logMillis = logMillis;
-        }
-
-        void part(byte[] all) {
-            long hashed = hash(P2, MemorySegment.ofArray(all), 0, all.length);
-            high += fold(hashed ^ P1, P0);
-            low += fold(hashed ^ P2, P1);
-        }
-
-        void longCommand(LongCommand.View all) {
-            if (all.arrived() > 0) {
-                MemorySegment bytes = MemorySegment.ofArray(all.bytes().array());
-                long hashed = hash(P2 ^ all.id(), bytes, all.bytes().start(), all.arrived());
-                high += fold(hashed ^ P1, P0);
-                low += fold(hashed ^ P2, P1);
-            }
-        }
-
-        void scripts(Scripts.View all) {
-            byte[] scripts = all.toBytes();
-            if (scripts.length > 0) {
-                part(scripts);
-            }
-            all.libraries().forEach((name, code) -> part(code));
         }
 
         @Override

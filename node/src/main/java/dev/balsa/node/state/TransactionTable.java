@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
 import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,10 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
+import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.rdb.AuxFields;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +16,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class LongCommand {
-    /** The AUX field of a snapshot that tells of it ({@link View#head}), and those with its bytes. */
-    public static final String FIELD = "balsa-long-command";
-
-    public static final String BYTES_FIELD = "balsa-long-command-bytes";
-
+    private static final int PIECE_BYTES = 1 << 20;
     private static final byte[] NOTHING = {};
 
     private final Slabs slabs;
@@ -32,7 +32,7 @@ public final class LongCommand {
     private boolean shared;
     private boolean prepared;
 
-    public LongCommand(Slabs slabs) {
+    LongCommand(Slabs slabs) {
         this.slabs = slabs;
     }
 
@@ -122,28 +122,32 @@ public final class LongCommand {
 
     // -- snapshots ------------------------------------------------------------------------------------------------
 
-    /** What has arrived by now; more may be added behind it while it is read. */
-    public View view() {
-        return new View(id, term, bytes, arrived);
+    /** Encodes the id, the term and the length; empty if there has never been a long command. */
+    byte[] head() {
+        return (id == 0 ? "" : id + " " + term + " " + bytes.length).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /**
-     * What had arrived at one moment: the first bytes of a command.
-     *
-     * @param id 0: there never was one
-     */
-    public record View(long id, long term, Bytes bytes, int arrived) {
-        public static final View NONE = new View(0, 0, new Bytes(NOTHING, 0, 0), 0);
+    /** Captures the bytes that have arrived, without a copy. They are written in pieces, which bounds the memory. */
+    StateSection.Image captureBytes() {
+        Bytes prefix = new Bytes(bytes.array, bytes.start, arrived);
+        long seed = id;
+        return new StateSection.Image() {
+            @Override
+            public void write(String field, AuxFields.Sink sink) throws IOException {
+                for (int at = 0; at < prefix.length; at += PIECE_BYTES) {
+                    sink.field(field, prefix.array, prefix.start + at, Math.min(PIECE_BYTES, prefix.length - at));
+                }
+            }
 
-        /** What {@link #restore(String)} takes; the bytes follow by {@link #restore(byte[])}. */
-        public String head() {
-            return id + " " + term + " " + bytes.length;
-        }
+            @Override
+            public DataDigest addTo(DataDigest digest) {
+                return digest.plus(seed, prefix.array, prefix.start, prefix.length);
+            }
+        };
     }
 
-    /** Begins to take over what a snapshot says. */
-    public void restore(String head) {
-        String[] words = head.split(" ", -1);
+    void restoreHead(byte[] head) {
+        String[] words = new String(head, StandardCharsets.US_ASCII).split(" ", -1);
         int total = Integer.parseInt(words[2]);
         drop();
         id = Long.parseLong(words[0]);
@@ -151,8 +155,7 @@ public final class LongCommand {
         bytes = new Bytes(new byte[total], 0, total);
     }
 
-    /** The next bytes of those that had arrived. */
-    public void restore(byte[] next) {
+    void restorePiece(byte[] next) {
         System.arraycopy(next, 0, bytes.array, arrived, next.length);
         arrived += next.length;
     }

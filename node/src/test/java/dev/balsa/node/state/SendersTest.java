@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;

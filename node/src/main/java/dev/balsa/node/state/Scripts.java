@@ -1,22 +1,21 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
+import dev.balsa.node.engine.FunctionLibraries;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +31,13 @@ public final class Scripts {
     private final LinkedHashMap<String, Script> loaded = new LinkedHashMap<>();
     /** The one that was used last comes last. */
     private final LinkedHashMap<String, Script> evaluated = new LinkedHashMap<>();
-    private SortedMap<String, byte[]> libraries = Collections.emptySortedMap();
+    private final FunctionLibraries libraries;
     private ScriptLimits limits = ScriptLimits.DEFAULT;
     private long bytes;
-    private boolean seenAs72;
-    private boolean level3;
+
+    Scripts(FunctionLibraries libraries) {
+        this.libraries = libraries;
+    }
 
     /** A script. Immutable if its text is left alone. */
     public static final class Script {
@@ -82,24 +83,6 @@ public final class Scripts {
     public void limits(ScriptLimits all) {
         limits = all;
         forgetOld();
-    }
-
-    /** Whether there was an entry whose commands had the effects of Redis 7.2 throughout. */
-    public boolean seenAs72() {
-        return seenAs72;
-    }
-
-    public void seeAs72() {
-        seenAs72 = true;
-    }
-
-    /** Whether an entry has raised the group to cluster level 3. */
-    public boolean isLevel3() {
-        return level3;
-    }
-
-    public void raiseToLevel3() {
-        level3 = true;
     }
 
     /** The script of that SHA-1, in lower case. */
@@ -149,7 +132,6 @@ public final class Scripts {
         loaded.clear();
         evaluated.clear();
         bytes = 0;
-        libraries.forEach((name, code) -> bytes += code.length + (long) OVERHEAD_BYTES);
     }
 
     /** The texts of all scripts: not to be written to. */
@@ -165,43 +147,33 @@ public final class Scripts {
         return loaded.size() + evaluated.size();
     }
 
-    /** Bytes of all texts, about. */
+    /** Returns an estimate of the memory that the scripts use, without the libraries. */
     public long bytes() {
         return bytes;
     }
 
-    /** The code of each library, by name. Another object after each change. */
+    /** See {@link FunctionLibraries#byName}. */
     public SortedMap<String, byte[]> libraries() {
-        return libraries;
+        return libraries.byName();
     }
 
     /** Replaces all libraries. */
     public void libraries(SortedMap<String, byte[]> all) {
-        libraries.forEach((name, code) -> bytes -= code.length + (long) OVERHEAD_BYTES);
-        libraries = Collections.unmodifiableSortedMap(new TreeMap<>(all));
-        libraries.forEach((name, code) -> bytes += code.length + (long) OVERHEAD_BYTES);
+        libraries.replaceAll(all);
     }
 
-    /** Adds a library as a file has it: its name stands in its first line. */
-    public void library(byte[] code) {
-        String first = new String(code, StandardCharsets.ISO_8859_1).split("\n", 2)[0];
-        int at = first.indexOf("name=");
-        String name = at < 0 ? "" : first.substring(at + "name=".length()).replaceAll("[\"']", "").split("\\s", 2)[0];
-        TreeMap<String, byte[]> all = new TreeMap<>(libraries);
-        all.put(name, code);
-        libraries(all);
+    /** Captures the scripts. Any thread may then encode them for {@link #restore}; no scripts yield no bytes. */
+    Supplier<byte[]> capture() {
+        List<List<Script>> kinds = List.of(List.copyOf(loaded.values()), List.copyOf(evaluated.values()));
+        return size() == 0 ? () -> new byte[0] : () -> encode(kinds);
     }
 
-    /** All scripts for {@link #restore}; empty if there are none. */
-    public byte[] toBytes() {
-        if (size() == 0) {
-            return new byte[0];
-        }
+    private static byte[] encode(List<List<Script>> kinds) {
         ByteArrayOutputStream bytesOut = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytesOut)) {
-            for (LinkedHashMap<String, Script> kind : List.of(loaded, evaluated)) {
+            for (List<Script> kind : kinds) {
                 out.writeInt(kind.size());
-                for (Script script : kind.values()) {
+                for (Script script : kind) {
                     out.writeInt(script.body.length);
                     out.write(script.body);
                 }
@@ -212,7 +184,7 @@ public final class Scripts {
         return bytesOut.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if {@link #toBytes} has not made it */
+    /** @throws IllegalArgumentException if {@link #capture} has not made it */
     public void restore(byte[] all) {
         flush();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(all))) {
@@ -225,53 +197,5 @@ public final class Scripts {
         } catch (IOException e) {
             throw new IllegalArgumentException("no scripts", e);
         }
-    }
-
-    /** Scripts and libraries at one moment, for a snapshot that another thread writes. Immutable. */
-    public static final class View {
-        private final List<List<Script>> scripts;
-        private final SortedMap<String, byte[]> libraries;
-        private final ScriptLimits limits;
-        private final boolean seenAs72;
-        private final boolean level3;
-
-        View(Scripts of) {
-            scripts = List.of(new ArrayList<>(of.loaded.values()), new ArrayList<>(of.evaluated.values()));
-            libraries = of.libraries;
-            limits = of.limits;
-            seenAs72 = of.seenAs72;
-            level3 = of.level3;
-        }
-
-        public boolean isLevel3() {
-            return level3;
-        }
-
-        /** As {@link Scripts#seenAs72}. */
-        public boolean seenAs72() {
-            return seenAs72;
-        }
-
-        /** The code of each library, by name. */
-        public SortedMap<String, byte[]> libraries() {
-            return libraries;
-        }
-
-        public ScriptLimits limits() {
-            return limits;
-        }
-
-        /** The scripts as {@link Scripts#restore} takes them; empty if there are none. */
-        public byte[] toBytes() {
-            Scripts copy = new Scripts();
-            scripts.get(0).forEach(script -> copy.put(copy.loaded, script));
-            scripts.get(1).forEach(script -> copy.put(copy.evaluated, script));
-            return copy.toBytes();
-        }
-    }
-
-    /** What there is now. */
-    public View view() {
-        return new View(this);
     }
 }

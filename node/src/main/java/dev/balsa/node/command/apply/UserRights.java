@@ -1,4 +1,4 @@
-package dev.balsa.node.replica;
+package dev.balsa.node.command.apply;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
@@ -19,7 +19,7 @@ public final class UserRights {
     private static final int KEPT_MAX = 64;
 
     /** Hears what is denied. */
-    interface Listener {
+    public interface Listener {
         void denied(Denial.Reason reason, String object, String user);
     }
 
@@ -34,7 +34,7 @@ public final class UserRights {
         this((reason, object, user) -> {});
     }
 
-    UserRights(Listener listener) {
+    public UserRights(Listener listener) {
         this.listener = listener;
     }
 

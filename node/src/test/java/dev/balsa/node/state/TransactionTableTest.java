@@ -1,9 +1,9 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.state.TransactionTable.Change;
-import dev.balsa.node.engine.state.TransactionTable.Outcome;
+import dev.balsa.node.state.TransactionTable.Change;
+import dev.balsa.node.state.TransactionTable.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;

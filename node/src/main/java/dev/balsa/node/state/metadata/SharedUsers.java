@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state.metadata;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package dev.balsa.node.engine.state;
+package dev.balsa.node.state;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * a stream for each of its masters. Owned by the engine thread.
  */
 public final class SourcePosition {
+    /** The AUX field of a snapshot that holds {@link #toBytes}. */
+    public static final String FIELD = "balsa-source";
+
     private static final int WORDS = 3;
 
     private final List<Stream> streams = new ArrayList<>();

@@ -1,0 +1,165 @@
+package dev.balsa.node.state;
+
+import dev.balsa.node.engine.KeyObserver;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.proto.log.Feature;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The replicated state of one group: a keyspace and the {@link StateSection}s beside it. Two replicas that have applied
+ * the same entries have the same state. FLUSHALL affects the keys alone. The group's event loop owns the state.
+ */
+public final class ReplicaState implements AutoCloseable {
+    private final Keyspace keyspace;
+    private final WatchMarks marks = new WatchMarks();
+    private final Waiters waiters = new Waiters();
+    private final Waiters readers = new Waiters();
+    private final SlotStates slots = new SlotStates();
+    private final SessionTable sessions = new SessionTable();
+    private final TransactionTable transactions = new TransactionTable();
+    private final SourcePosition source = new SourcePosition();
+    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+    private final Scripts scripts;
+    private final LongCommand longCommand;
+    private ClusterMetadata cluster = ClusterMetadata.NONE;
+
+    /** Takes over the keyspace, which must not belong to another state. */
+    public ReplicaState(Keyspace keyspace) {
+        this.keyspace = keyspace;
+        scripts = new Scripts(keyspace.libraries());
+        longCommand = new LongCommand(keyspace.slabs());
+        keyspace.attach(new Observer(), slots, source::isFollowed);
+    }
+
+    /** Creates an empty state; see {@link Keyspace#Keyspace(int, long)}. */
+    public ReplicaState(int databases, long arenaMaxBytes) {
+        this(new Keyspace(databases, arenaMaxBytes));
+    }
+
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    public WatchMarks marks() {
+        return marks;
+    }
+
+    /** Returns the blocked writes. */
+    public Waiters waiters() {
+        return waiters;
+    }
+
+    /** Returns the blocked stream reads of this replica, which are not replicated. */
+    public Waiters readers() {
+        return readers;
+    }
+
+    public SlotStates slots() {
+        return slots;
+    }
+
+    public SessionTable sessions() {
+        return sessions;
+    }
+
+    public TransactionTable transactions() {
+        return transactions;
+    }
+
+    public SourcePosition source() {
+        return source;
+    }
+
+    /** Returns the features that a flag of an entry has enabled permanently. */
+    public Set<Feature> features() {
+        return features;
+    }
+
+    public Scripts scripts() {
+        return scripts;
+    }
+
+    public LongCommand longCommand() {
+        return longCommand;
+    }
+
+    public ClusterMetadata cluster() {
+        return cluster;
+    }
+
+    public void cluster(ClusterMetadata changed) {
+        cluster = changed;
+    }
+
+    /** Adds a watcher to a key and returns the id of its mark in {@link WatchMarks}. */
+    public long watch(int database, byte[] key, int offset, int length) {
+        long expiryMillis = keyspace.nextExpiryMillis(database, key, offset, length);
+        return marks.watch(database, key, offset, length, expiryMillis, keyspace.logMillis());
+    }
+
+    /** Records which keys the last command has made ready for blocked commands. */
+    public void markReadyKeys() {
+        waiters.markReady(keyspace);
+        readers.markReady(keyspace);
+    }
+
+    /** Returns the bytes of keys, values, tables, scripts and functions. */
+    public long usedBytes() {
+        return keyspace.usedBytes() + scripts.bytes();
+    }
+
+    /** Opens a view of the whole state; see {@link Keyspace#snapshot}. */
+    public StateSnapshot snapshot() {
+        return new StateSnapshot(this);
+    }
+
+    @Override
+    public void close() {
+        keyspace.close();
+    }
+
+    /** Invalidates watches, wakes blocked commands and records the writes of a cross-group command. */
+    private final class Observer implements KeyObserver {
+        @Override
+        public boolean isActive() {
+            return !marks.isEmpty() || !waiters.isEmpty() || !readers.isEmpty() || transactions.remoteKeys().areHere();
+        }
+
+        @Override
+        public void changed(int database, byte[] key, int offset, int length) {
+            marks.changed(database, key, offset, length);
+            waiters.changed(database, key, offset, length);
+            readers.changed(database, key, offset, length);
+            transactions.remoteKeys().changed(database, key, offset, length);
+        }
+
+        @Override
+        public void flushing(int database) {
+            marks.changed(database, key -> exists(database, key));
+            replaced(database);
+        }
+
+        @Override
+        public void swapping(int first, int second) {
+            for (int database : new int[] {first, second}) {
+                if (first != second) {
+                    marks.changed(database, key -> exists(first, key) || exists(second, key));
+                }
+                replaced(database);
+            }
+        }
+
+        private void replaced(int database) {
+            slots.emptied();
+            waiters.changed(database);
+            readers.changed(database);
+            transactions.remoteKeys().changed(database);
+        }
+
+        private boolean exists(int database, byte[] key) {
+            return keyspace.database(database).find(key, 0, key.length) != Keyspace.MISSING;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The cluster metadata, which the first group stores. */
+@NullMarked
+package dev.balsa.node.state.metadata;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The replicated state of a group: its keyspace, and the sections that a snapshot stores beside the keys. */
+@NullMarked
+package dev.balsa.node.state;
+
+import org.jspecify.annotations.NullMarked;
