@@ -2,6 +2,7 @@ package dev.balsa.proxy;
 
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.SpecReply;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Mode;
@@ -181,7 +182,7 @@ public final class Proxy implements AutoCloseable {
 
     private CompletableFuture<?> refreshUsers() {
         long known = frontend.users().version();
-        return topology.askAny(Args.of("BALSA", "USERS", Long.toString(known))).thenAccept(bytes -> {
+        return topology.askAny(InternalCommand.USERS.args(known)).thenAccept(bytes -> {
             try {
                 frontend.takeUsers(RespReply.parse(bytes));
             } catch (IllegalArgumentException e) {

@@ -1,15 +1,20 @@
 package dev.balsa.proxy;
 
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.route.SlowLogs;
 import dev.balsa.proxy.upstream.AtNodes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +26,8 @@ import java.util.function.Supplier;
  * meant. Thread-safe: what it keeps of a request belongs to the request's loop.
  */
 final class ProxyAdmin implements Backend {
+    private static final byte[] CLUSTER_DOWN =
+            "-CLUSTERDOWN The cluster is down\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final String DOWN = "CLUSTERDOWN The cluster is down";
 
     private final Topology topology;
@@ -29,7 +36,7 @@ final class ProxyAdmin implements Backend {
     private final Runnable shutdown;
     private final Runnable resetStats;
     private final Supplier<CommandIndex> commands;
-    private final Map<Request, WaitingCall> waiting = new ConcurrentHashMap<>();
+    private final Map<Request, Request> waiting = new ConcurrentHashMap<>();
     private volatile int preferred;
 
     /**
@@ -51,9 +58,12 @@ final class ProxyAdmin implements Backend {
     @Override
     public void submit(Request request, Args given) {
         Args kept = RequestBytes.copy(given);
+        if (InternalCommand.AT.is(kept)) {
+            atNodes.answer(request, kept, topology.map(), commands.get());
+            return;
+        }
         switch (request.spec().name()) {
             case "shutdown" -> shutdown(request, kept);
-            case "balsa|at" -> atNodes.answer(request, kept, topology.map(), commands.get());
             case "config|get" -> answer(request, own.get(request, kept, args -> one(request, args)));
             case "config|set" -> answer(request, own.set(kept, args -> all(request, args)));
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));
@@ -75,17 +85,34 @@ final class ProxyAdmin implements Backend {
         }
     }
 
+    /** Sends a command that may block, such as WAIT, on a link of its own. */
     private void await(Request request, Args args) {
         List<String> nodes = new ArrayList<>(topology.addresses());
         Collections.rotate(nodes, -preferred);
-        WaitingCall call = new WaitingCall(request, args, nodes, topology.upstreams(), () -> waiting.remove(request));
+        await(request, args, nodes.iterator());
+    }
+
+    /** The command changes nothing, so it is retried at the next node after any failure. */
+    private void await(Request request, Args args, Iterator<String> nodes) {
+        if (!nodes.hasNext() || request.unblocked() != null) {
+            request.reply(CLUSTER_DOWN, 0, CLUSTER_DOWN.length);
+            return;
+        }
+        Request call = InternalRequest.intercepting(request, response -> {
+            waiting.remove(request);
+            if (response instanceof Response.Reply) {
+                response.sendTo(request);
+            } else {
+                await(request, args, nodes);
+            }
+        });
         waiting.put(request, call);
-        call.submit();
+        topology.upstreams().wait(nodes.next(), call, args);
     }
 
     @Override
     public boolean unblock(Request request) {
-        WaitingCall call = waiting.get(request);
+        Request call = waiting.get(request);
         if (call != null) {
             topology.upstreams().unblock(call);
         }

@@ -2,13 +2,14 @@ package dev.balsa.proxy;
 
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.task.BackgroundFailures;
-import dev.balsa.proxy.upstream.LeaderSource;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.proxy.upstream.Upstreams;
 import io.netty.channel.EventLoop;
@@ -161,7 +162,7 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** Fetches the map, then the leaders. Completes in any case; the map may still be unknown then. */
     CompletableFuture<Void> refresh() {
-        return askAny(Args.of("BALSA", "MAP")).handle((bytes, failure) -> {
+        return askAny(InternalCommand.MAP.args()).handle((bytes, failure) -> {
             if (failure != null) {
                 log.debug("no map: {}", failure.getMessage());
             } else {
@@ -244,7 +245,7 @@ final class Topology implements ClusterView, LeaderSource {
     @Override
     public void slotsDiffer(String address) {
         if (!stopped && placing.compareAndSet(false, true)) {
-            var _ = ask(address, Args.of("BALSA", "MAP", "NOW")).thenCompose(this::place).whenComplete((_, _) -> {
+            var _ = ask(address, InternalCommand.MAP.args("NOW")).thenCompose(this::place).whenComplete((_, _) -> {
                 var _ = loop.schedule(() -> placing.set(false), PLACING_MILLIS, TimeUnit.MILLISECONDS);
             });
         }

@@ -1,11 +1,11 @@
 package dev.balsa.proxy;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.backend.RequestBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,15 @@
 package dev.balsa.node;
 
 import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -20,10 +18,10 @@ import java.util.function.Consumer;
  * to meet. For that it ends, and begins anew in the same process. Thread-safe.
  */
 final class ClusterMeet {
-    private static final int ANSWER_SECONDS = 5;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private final NodeView node;
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     private final Consumer<String> join;
 
@@ -31,7 +29,7 @@ final class ClusterMeet {
      * @param ask sends a command to a cluster address
      * @param join ends this node, and has it join whoever is at that address
      */
-    ClusterMeet(NodeView node, List<HostedGroup> groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+    ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
             Consumer<String> join) {
         this.node = node;
         this.groups = groups;
@@ -61,15 +59,15 @@ final class ClusterMeet {
 
     private void meet(String address) throws IOException, InterruptedException {
         requireEmpty(node.map().nodes().size() == 1 && node.config().members().isEmpty());
-        byte[] map = get(ask.apply(address, Args.of("BALSA", "MAP")));
+        byte[] map = get(ask.apply(address, InternalCommand.MAP.args()));
         if (map[0] != '$') {
             throw new IOException("no cluster takes this node at " + address + " ("
                     + new String(map, StandardCharsets.ISO_8859_1).strip() + "): it must be a node's cluster-port");
         }
         boolean joins = false;
         try {
-            for (HostedGroup group : groups) {
-                // What was not answered by now never will be: nobody can lose a write that he believes in.
+            for (Replica group : groups) {
+                // What was not answered by now never will be: no acknowledged write is lost.
                 get(group.pauseWrites());
                 requireEmpty(get(group.between(ClusterMeet::isEmpty)));
             }
@@ -77,7 +75,7 @@ final class ClusterMeet {
             join.accept(address);
         } finally {
             if (!joins) {
-                groups.forEach(HostedGroup::resumeWrites);
+                groups.forEach(Replica::resumeWrites);
             }
         }
     }
@@ -101,10 +99,6 @@ final class ClusterMeet {
     }
 
     private static <T> T get(CompletableFuture<T> answer) throws IOException, InterruptedException {
-        try {
-            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("no answer: " + (e.getCause() == null ? e : e.getCause()), e);
-        }
+        return ThreadScheduler.VIRTUAL.await(answer, TIMEOUT_MILLIS);
     }
 }

@@ -5,13 +5,17 @@ import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.rdb.DumpPayload;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.files.DumpNote;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
 import io.netty.channel.EventLoop;
@@ -51,7 +55,7 @@ final class FirstStart {
     private static final int KEY_BYTES = 256;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final BooleanSupplier stopped;
     private final CommandSpec set;
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX_BYTES);
@@ -60,7 +64,7 @@ final class FirstStart {
     private final Pace pace = new Pace();
 
     /** @param stopped whether a group has failed, so that no more replies come */
-    FirstStart(List<HostedGroup> groups, BooleanSupplier stopped) {
+    FirstStart(ReplicaRegistry groups, BooleanSupplier stopped) {
         this.groups = groups;
         this.stopped = stopped;
         this.set = Objects.requireNonNull(Commands.TABLE.find(Args.of("SET"))).spec();
@@ -111,14 +115,52 @@ final class FirstStart {
         }
     }
 
+    /** Renames a dump that Redis has left and that is not imported, and warns about unused AOF files. */
+    static void setRedisFilesAside(NodeConfig config, @Nullable Staging imported, DumpFile dump) {
+        if (imported == null || imported.isAppendOnly()) {
+            try {
+                dump.setForeignAside(); // It may be newer than the AOF files.
+            } catch (IOException e) {
+                LOG.warn("{} is not loaded, and cannot be renamed: {}", config.dumpFile(), e.toString());
+            }
+        }
+        if (imported == null) {
+            warnOfUnusedAof(config);
+        }
+    }
+
+    /** They are older than the data, and would win over the dump if Redis came back. */
+    private static void warnOfUnusedAof(NodeConfig config) {
+        for (String name : List.of(config.value("appenddirname"), config.value("appendfilename"))) {
+            Path file = config.dir().resolve(name);
+            if (!name.isEmpty() && Files.exists(file)) {
+                LOG.warn("{} is not read: Balsa has a log of its own. A redis-server with 'appendonly yes' would load "
+                        + "it and not the newer {}: move it away before you go back to Redis", file,
+                        config.dbFileName());
+            }
+        }
+    }
+
+    /** Imports the data that {@link #begin} has read, and closes it. */
+    void run(NodeConfig config, Staging data) throws IOException {
+        groups.forEach(Replica::awaitLeadership);
+        try (data) {
+            write(data);
+        }
+        if (!config.dbFileName().isEmpty()) {
+            DumpNote.know(List.of(config.dumpFile()));
+        }
+        end(config.dir());
+    }
+
     /** The import is complete: from now on the directory's own log counts. */
-    static void end(Path directory) throws IOException {
+    private static void end(Path directory) throws IOException {
         Files.delete(directory.resolve(MARKER));
         syncDirectory(directory);
     }
 
     /** Imports the data; returns when every key is in the log. */
-    void write(Staging staging) throws IOException {
+    private void write(Staging staging) throws IOException {
         long start = System.nanoTime();
         long total = staging.keys();
         LOG.info("first start: writing to the log: {} keys", total);
@@ -142,7 +184,7 @@ final class FirstStart {
 
     private void put(int database, EntryView entry, long total) {
         byte[] key = bytes(entry.segment(), entry.keyOffset(), entry.keyLength());
-        HostedGroup group = groupOf(Slots.slot(key, 0, key.length));
+        Replica group = groupOf(Slots.slot(key, 0, key.length));
         if (KeyPieces.isSmall(entry)) {
             submit(group, database, entry.type() == ValueType.STRING ? set(key, entry) : restore(key, entry));
         } else {
@@ -155,7 +197,7 @@ final class FirstStart {
     }
 
     /** Nobody reads yet, so nobody sees half of it. */
-    private void putPieces(HostedGroup group, int database, byte[] key, EntryView entry) {
+    private void putPieces(Replica group, int database, byte[] key, EntryView entry) {
         try {
             KeyPieces.make(entry, key, (commands, _) -> {
                 for (byte[][] command : commands) {
@@ -170,11 +212,17 @@ final class FirstStart {
         }
     }
 
-    private void submit(HostedGroup group, int database, Args args) {
+    private void submit(Replica group, int database, Args args) {
         int bytes = (int) Math.min(IN_FLIGHT_MAX_BYTES, (long) KEY_BYTES + args.end() - args.start());
         take(bytes);
-        EventLoop loop = group.slots().loop();
-        loop.execute(() -> group.slots().submit(new ImportedKey(database, loop, bytes), args));
+        EventLoop loop = group.loop();
+        Request request = new InternalRequest(set, loop, response -> {
+            if (response.failure() != null) {
+                failure.set(response.failure());
+            }
+            room.release(bytes);
+        }).database(database);
+        loop.execute(() -> group.backend().submit(request, args));
     }
 
     private static Args set(byte[] key, EntryView entry) {
@@ -233,8 +281,8 @@ final class FirstStart {
         }
     }
 
-    private HostedGroup groupOf(int slot) {
-        for (HostedGroup group : groups) {
+    private Replica groupOf(int slot) {
+        for (Replica group : groups) {
             if (group.spec().slots().stream().anyMatch(range -> range.contains(slot))) {
                 return group;
             }
@@ -261,54 +309,6 @@ final class FirstStart {
             if (pace.isReportDue()) {
                 LOG.info("first start: {} MiB of {} read", bytes >> 20, file.getFileName());
             }
-        }
-    }
-
-    /** One key, or library, on its way into the log. */
-    private final class ImportedKey implements Request {
-        private final int database;
-        private final EventLoop loop;
-        private final int bytes;
-
-        ImportedKey(int database, EventLoop loop, int bytes) {
-            this.database = database;
-            this.loop = loop;
-            this.bytes = bytes;
-        }
-
-        @Override
-        public CommandSpec spec() {
-            return set;
-        }
-
-        @Override
-        public int database() {
-            return database;
-        }
-
-        @Override
-        public EventLoop loop() {
-            return loop;
-        }
-
-        @Override
-        public void reply(byte[] text, int offset, int length) {
-            if (text[offset] == '-') {
-                failure.set(new String(text, offset + 1, length - 3, StandardCharsets.ISO_8859_1));
-            }
-            room.release(bytes);
-        }
-
-        @Override
-        public void notExecuted(Refusal refusal, Args args) {
-            failure.set(refusal.toString());
-            room.release(bytes);
-        }
-
-        @Override
-        public void outcomeUnknown(String reason) {
-            failure.set(reason);
-            room.release(bytes);
         }
     }
 }

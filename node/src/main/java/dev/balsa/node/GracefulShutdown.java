@@ -1,46 +1,44 @@
 package dev.balsa.node;
 
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proxy.frontend.ClientRegistry;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * How a node leaves so that nobody at another one notices: first others lead its groups, then the fronts that have
- * sent it requests have heard so and send no more, and every connection ends between two replies. All of it within a
- * time; what is not done by then is left undone. Used by one thread, which it blocks.
+ * Stops a node without errors for the clients of other nodes. The node first transfers its leaderships, and then closes
+ * each connection between two replies. Steps that do not fit into the timeout are skipped. The caller is blocked.
  */
 final class GracefulShutdown {
     private static final int PAUSE_MILLIS = 50;
     /** What one attempt to hand over takes at most: a member that does not answer must not take all the time. */
     private static final int ATTEMPT_MILLIS = 3_000;
 
-    /** Who does not take his last replies must not hold up a restart. */
+    /** A client that does not read its last replies must not delay a restart. */
     private static final int FAREWELL_MILLIS = 2_000;
 
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final Supplier<CompletableFuture<Boolean>> handOver;
     private final ClientRegistry clients;
     private final Runnable closePorts;
-    private final long deadlineNanos;
+    private long deadlineNanos;
 
     /**
      * @param handOver makes one attempt to have others lead everything that is led here
-     * @param closePorts has nobody connect any more
+     * @param closePorts stops accepting connections
      */
-    GracefulShutdown(List<HostedGroup> groups, Supplier<CompletableFuture<Boolean>> handOver, ClientRegistry clients,
-            Runnable closePorts, long millis) {
+    GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, ClientRegistry clients,
+            Runnable closePorts) {
         this.groups = groups;
         this.handOver = handOver;
         this.clients = clients;
         this.closePorts = closePorts;
-        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    void run() throws InterruptedException {
+    void run(long millis) throws InterruptedException {
+        deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (leftMillis() > 0 && hasSuccessor()) {
             try {
                 long timeout = Math.min(leftMillis(), ATTEMPT_MILLIS);
@@ -62,7 +60,7 @@ final class GracefulShutdown {
 
     /** Whether a group is led here that another member could lead. */
     private boolean hasSuccessor() {
-        return groups.stream().anyMatch(group -> group.raft().leadership().isLeader()
+        return groups.stream().anyMatch(group -> group.isLeader()
                 && group.raft().status().followers().stream().anyMatch(follower -> follower.alive()));
     }
 

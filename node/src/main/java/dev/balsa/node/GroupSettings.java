@@ -2,12 +2,13 @@ package dev.balsa.node;
 
 import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.EvictionPolicy;
-import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.EvictionSettings;
 import dev.balsa.node.replica.GroupEnvironment;
-import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.MessageSink;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.keystats.HeapShare;
 import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.cluster.ClusterMap;
@@ -25,7 +26,7 @@ final class GroupSettings implements GroupEnvironment {
     private static final long EMPTY_BYTES = 1024;
 
     private final NodeView.Identity identity;
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final KeyspaceNotifications notifications;
     private final LongSupplier busyReplyMillis;
     private final LongSupplier snapshotLogBytes;
@@ -36,7 +37,7 @@ final class GroupSettings implements GroupEnvironment {
     private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
 
     /** @param groups of this node; they come and go */
-    GroupSettings(Settings settings, NodeView.Identity identity, List<HostedGroup> groups,
+    GroupSettings(Settings settings, NodeView.Identity identity, ReplicaRegistry groups,
             KeyspaceNotifications notifications) {
         this.identity = identity;
         this.groups = groups;
@@ -49,7 +50,7 @@ final class GroupSettings implements GroupEnvironment {
         });
         settings.onChange("maxmemory", value -> {
             maxMemoryBytes = Long.parseLong(value);
-            groups.forEach(HostedGroup::evictionChanged);
+            groups.forEach(Replica::evictionChanged);
             return null;
         });
         followShared(settings);
@@ -60,21 +61,21 @@ final class GroupSettings implements GroupEnvironment {
         for (String name : EvictionSettings.DIRECTIVES) {
             settings.onChange(name, value -> {
                 eviction = eviction.with(name, value);
-                groups.forEach(HostedGroup::evictionChanged);
+                groups.forEach(Replica::evictionChanged);
                 return null;
             });
         }
         for (String name : EncodingLimits.DIRECTIVES) {
             settings.onChange(name, value -> {
                 encodingLimits = encodingLimits.with(name, Math.max(LIST_SIZE_LEAST, Kind.toInt(value)));
-                groups.forEach(HostedGroup::shareSettings);
+                groups.forEach(Replica::shareSettings);
                 return null;
             });
         }
         for (String name : ScriptLimits.DIRECTIVES) {
             settings.onChange(name, value -> {
                 scriptLimits = scriptLimits.with(name, Long.parseLong(value));
-                groups.forEach(HostedGroup::shareSettings);
+                groups.forEach(Replica::shareSettings);
                 return null;
             });
         }
@@ -102,8 +103,8 @@ final class GroupSettings implements GroupEnvironment {
     }
 
     @Override
-    public KeyEventSink keyEvents() {
-        return notifications;
+    public List<ApplyListener> listeners() {
+        return List.of(notifications);
     }
 
     @Override
@@ -137,7 +138,7 @@ final class GroupSettings implements GroupEnvironment {
     /** Lets the groups that this node leads evict. Called periodically, because groups led elsewhere fill it too. */
     void evictIfFull() {
         if (eviction.policy().evicts() && overMemoryBytes() > 0) {
-            groups.forEach(HostedGroup::evictionChanged);
+            groups.forEach(Replica::evictionChanged);
         }
     }
 
@@ -154,7 +155,7 @@ final class GroupSettings implements GroupEnvironment {
 
     private long heapBytes(boolean exactly) {
         long bytes = 0;
-        for (HostedGroup group : groups) {
+        for (Replica group : groups) {
             bytes += group.heapBytes(exactly);
         }
         return bytes;
@@ -167,7 +168,7 @@ final class GroupSettings implements GroupEnvironment {
         }
         // Without keys, too: maxmemory 1 refuses every write.
         long needed = EMPTY_BYTES;
-        for (HostedGroup group : groups) {
+        for (Replica group : groups) {
             needed += group.neededBytes();
         }
         return needed - max;

@@ -1,12 +1,15 @@
 package dev.balsa.node;
 
 import dev.balsa.node.engine.KeyEventSink;
+import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.MessageSink;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.InternalRequest;
+import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.command.PubSubStats;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendSettings;
@@ -15,13 +18,17 @@ import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.tracking.Invalidations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes events of keys as {@code notify-keyspace-events} says, and what scripts publish; tells clients that track,
  * answers what scripts ask, and notes what they were denied. Thread-safe.
  */
-final class KeyspaceNotifications implements KeyEventSink, MessageSink {
+final class KeyspaceNotifications implements ApplyListener, KeyEventSink, MessageSink {
+    private static final String NOT_FROM_SCRIPT = "ERR This Redis command is not allowed from script";
+    private static final double SLEEP_MAX_SECONDS = 1;
     private static final String ALL = "g$lshzxet";
 
     private volatile @Nullable Channels channels;
@@ -79,15 +86,21 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
         if (asked == null || answering == null || entry == null) {
             reply.error("LOADING Redis is loading the dataset in memory");
         } else if (entry.debug() && asked.settings().debugAccess() != FrontendSettings.DebugAccess.YES) {
-            reply.error(ScriptNodeRequest.REFUSED);
+            reply.error(NOT_FROM_SCRIPT);
         } else if (entry.name().equals("debug|sleep")) {
-            ScriptNodeRequest.sleep(args, reply);
+            sleep(args, reply);
         } else if (entry.kind() == CommandEntry.Kind.PUBSUB) {
             PubSubStats.run(asked.channels(), entry, args, reply);
         } else {
-            ScriptNodeRequest question = new ScriptNodeRequest(entry.spec(), reply);
-            answering.submit(question, args);
-            question.end();
+            // The script cannot wait, so a reply that comes after submit has returned is dropped.
+            CompletableFuture<Response> answer = new CompletableFuture<>();
+            answering.submit(new InternalRequest(entry.spec(), null, answer::complete).protocol(reply.protocol()),
+                    args);
+            if (answer.isDone() && answer.resultNow() instanceof Response.Reply(byte[] bytes)) {
+                reply.raw(bytes, 0, bytes.length);
+            } else {
+                reply.error(NOT_FROM_SCRIPT);
+            }
         }
     }
 
@@ -162,6 +175,16 @@ final class KeyspaceNotifications implements KeyEventSink, MessageSink {
         if (now.indexOf('E') >= 0) {
             byte[] channel = ("__keyevent@" + database + "__:" + event).getBytes(StandardCharsets.US_ASCII);
             to.publish(ChannelKind.CHANNEL, channel, key);
+        }
+    }
+
+    /** DEBUG SLEEP, which blocks the group on purpose. */
+    private static void sleep(Args args, RespWriter reply) {
+        try {
+            LockSupport.parkNanos((long) (Math.clamp(Double.parseDouble(args.text(2)), 0, SLEEP_MAX_SECONDS) * 1e9));
+            reply.ok();
+        } catch (NumberFormatException e) {
+            reply.error("ERR value is not a valid float");
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
-import dev.balsa.node.cluster.LeaderBalancer;
 import dev.balsa.node.cluster.PreferredLeaders;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.controller.LeaderBalancer;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group for {@link LeaderBalancer}. Only its leader asks for more than who leads. */
-record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<PlacementPolicy> policy)
+record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPolicy> policy)
         implements LeaderBalancer.Led {
     @Override
     public String preferred() {
         ClusterMap map = identity.map();
-        ClusterMap.Group row = map.group(group.spec().id());
+        ClusterMap.Group row = map.group(group.id());
         if (row == null || !isLeader()) {
             return "";
         }
@@ -37,7 +37,7 @@ record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Placemen
 
     /** It is to lead nothing, or is no longer to have this group. */
     private boolean hasToLeave() {
-        ClusterMap.Group row = identity.map().group(group.spec().id());
+        ClusterMap.Group row = identity.map().group(group.id());
         return policy.get().drained().contains(identity.nodeId())
                 || row != null && !row.members().contains(identity.nodeId());
     }
@@ -49,18 +49,18 @@ record LedGroup(HostedGroup group, NodeView.Identity identity, Supplier<Placemen
 
     @Override
     public boolean isDesired() {
-        return hasToLeave() || policy.get().leaders().containsKey(group.spec().id())
+        return hasToLeave() || policy.get().leaders().containsKey(group.id())
                 || policy.get().balance() == PlacementPolicy.Balance.NOW && identity.map().groups().size() > 1;
     }
 
     @Override
     public String name() {
-        return group.slots().name();
+        return group.backend().name();
     }
 
     @Override
     public boolean isLeader() {
-        return group.raft().leadership().isLeader();
+        return group.isLeader();
     }
 
     @Override

@@ -3,14 +3,16 @@ package dev.balsa.node;
 import dev.balsa.node.cluster.InitialMap;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.controller.Controller;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.Scheduler;
 import dev.balsa.node.files.Directories;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.SlotGroupConfig;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftLimits;
 import dev.balsa.raft.jraft.JRaftHost;
@@ -25,64 +27,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of this node: one of each group that has it for a member in the cluster's map. Opens them at the start;
- * later it compares what the first group says of the others with what is here, so it needs nobody's word, and nothing
- * has to be resumed after a restart. Thread-safe.
+ * Opens a replica of each group that the cluster map assigns to this node, and closes the others. The controller
+ * compares the metadata with the open replicas, so nothing has to be resumed after a restart. Thread-safe.
  */
 final class LocalReplicas implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
-    private static final int ANSWER_SECONDS = 10;
 
     private final NodeConfig config;
     private final NodeView.Identity identity;
     private final ClusterMap.Node self;
-    private final InitialMap founded;
+    private final InitialMap initialMap;
     private final GroupSettings settings;
     private final EventLoopGroup loops;
     private final JRaftHost raft;
-    private final HostedGroup.Surroundings shared;
-    private final List<HostedGroup> groups;
-    /** Not in the map yet: nobody asks them for keys. */
-    private final Map<Integer, HostedGroup> founding = new ConcurrentHashMap<>();
-    private final AtomicBoolean busy = new AtomicBoolean();
-    private volatile Listener listener = new Listener() {};
+    private final Replica.Surroundings shared;
+    private final ReplicaRegistry groups;
+    /** Replicas of groups that are not in the map yet, and get no requests. */
+    private final Map<Integer, Replica> bootstrapping = new ConcurrentHashMap<>();
     private volatile ClusterMetadata followed = ClusterMetadata.NONE;
     private boolean closed;
-
-    /** Hears of groups that come and go after the start; on a thread that may block. */
-    interface Listener {
-        /** It serves from now on. */
-        default void comes(HostedGroup group) {}
-
-        /** It has ended, or is on other nodes now. */
-        default void goes(HostedGroup group) {}
-
-        /** Whether a group counts this node among its members. Blocks. */
-        default boolean counts(int group) throws IOException, InterruptedException {
-            return true;
-        }
-    }
 
     /**
      * Opens nothing yet.
      *
-     * @param groups gets those that serve; read by everybody
+     * @param groups receives the replicas that serve
      * @param shared what all groups of the process share
      */
-    LocalReplicas(NodeConfig config, NodeView.Identity identity, InitialMap founded, GroupSettings settings,
-            EventLoopGroup loops, JRaftHost raft, HostedGroup.Surroundings shared, List<HostedGroup> groups) {
+    LocalReplicas(NodeConfig config, NodeView.Identity identity, InitialMap initialMap, GroupSettings settings,
+            EventLoopGroup loops, JRaftHost raft, Replica.Surroundings shared, ReplicaRegistry groups) {
         this.config = config;
         this.identity = identity;
         this.self = Objects.requireNonNull(identity.map().node(identity.nodeId()));
-        this.founded = founded;
+        this.initialMap = initialMap;
         this.settings = settings;
         this.loops = loops;
         this.raft = raft;
@@ -102,10 +84,10 @@ final class LocalReplicas implements AutoCloseable {
     void start() {
         ClusterMap map = identity.map();
         for (ClusterMap.Group group : map.groups()) {
-            boolean founder = map.epoch() == 1 && !founded.isLost(group.id());
+            boolean initial = map.epoch() == 1 && !initialMap.isLost(group.id());
             // It may still count as a member where it is no longer to be one.
             if (isMember(group) || Files.isDirectory(config.dir().resolve("g" + group.id()))) {
-                groups.add(open(group, addresses(map, id -> founder || isOther(group, id))));
+                groups.add(open(group, addresses(map, id -> initial || isOther(group, id))));
             }
         }
     }
@@ -116,11 +98,6 @@ final class LocalReplicas implements AutoCloseable {
 
     private boolean isOther(ClusterMap.Group group, String node) {
         return !node.equals(self.id()) && group.members().contains(node);
-    }
-
-    /** Tells of what comes and goes from now on. */
-    void setListener(Listener by) {
-        listener = by;
     }
 
     /** The nodes' ids by their addresses. */
@@ -134,7 +111,7 @@ final class LocalReplicas implements AutoCloseable {
     }
 
     /** @param initialMembers or, without this node among them, those who have the group's data already */
-    private HostedGroup open(ClusterMap.Group group, List<String> initialMembers) {
+    private Replica open(ClusterMap.Group group, List<String> initialMembers) {
         String name = "g" + group.id();
         RaftConfig raftConfig = new RaftConfig(
                 name,
@@ -144,8 +121,10 @@ final class LocalReplicas implements AutoCloseable {
                 new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
                 new RaftConfig.Log(config.raftLog(), settings::syncsEachBatch, config.logMemoryMaxBytes()),
                 RaftLimits.of(Math.max(64, config.entriesInFlightMax() * 4), config.diskReserveBytes()));
-        return new HostedGroup(identity.firstSlots().of(group), limits(), loops.next(), shared, raft, raftConfig,
-                new SecureRandom().nextLong());
+        Replica replica = new Replica(identity.firstSlots().of(group), limits(), loops.next(), shared,
+                self.raftAddress(), new SecureRandom().nextLong());
+        replica.open(raft.start(raftConfig.withTimes(replica.times()), replica.machine()));
+        return replica;
     }
 
     private SlotGroupConfig limits() {
@@ -166,104 +145,92 @@ final class LocalReplicas implements AutoCloseable {
 
     // -- groups that come and go ------------------------------------------------------------------------------------
 
-    /** Called about once a second. */
-    void reconcile() {
-        HostedGroup first = groups.getFirst();
-        ClusterMetadata now = first.cluster();
-        ClusterMetadata before = followed;
-        boolean news = now.map().epoch() != before.map().epoch()
-                || now.groups().version() != before.groups().version();
-        boolean surplus = groups.stream().anyMatch(this::isSurplus);
-        if ((news || surplus) && busy.compareAndSet(false, true)) {
-            Thread.ofPlatform().daemon().name("balsa-groups").start(() -> {
-                try {
-                    // What is committed, and not what the log said once: else groups that have ended would come back.
-                    ClusterMetadata newest = first.newest(ReplicaState::cluster).get(ANSWER_SECONDS, TimeUnit.SECONDS);
-                    follow(newest);
-                    followed = newest;
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                } catch (Exception e) {
-                    LOG.debug("the groups of this node are looked at again", e);
-                } finally {
-                    busy.set(false);
-                }
-            });
-        }
+    /** Returns the controller that opens and closes replicas as the map and the spec change. */
+    Controller controller(MetadataStore metadata, RemoteGroups remote) {
+        // Opening a replica blocks in file I/O, which would occupy the carrier of a virtual thread.
+        Scheduler threads = new ThreadScheduler(Thread.ofPlatform().daemon().name("balsa-groups").factory());
+        return _ -> {
+            ClusterMetadata now = metadata.cached();
+            boolean due = now.map().epoch() != followed.map().epoch()
+                    || now.groups().version() != followed.groups().version()
+                    || groups.stream().anyMatch(this::isSurplus);
+            return !due ? List.of() : List.of(threads.step("opening and closing replicas", () -> {
+                // The read is linearizable, because a replay of the log would bring removed groups back.
+                ClusterMetadata newest = metadata.read();
+                follow(metadata.map(newest), newest.groups(), remote);
+                followed = newest;
+            }));
+        };
     }
 
     /** Whether others are to have it in place of this node. */
-    private boolean isSurplus(HostedGroup group) {
+    private boolean isSurplus(Replica group) {
         ClusterMap map = identity.map();
-        ClusterMap.Group row = map.group(group.spec().id());
+        ClusterMap.Group row = map.group(group.id());
         return row != null && !isMember(row) && map.node(self.id()) != null;
     }
 
     /** Closes those whose groups go on without this node. */
-    private void leave() throws IOException, InterruptedException {
-        for (HostedGroup group : groups.stream().filter(this::isSurplus).toList()) {
-            int id = group.spec().id();
-            if (!listener.counts(id)) {
+    private void leave(RemoteGroups remote) throws IOException, InterruptedException {
+        for (Replica group : groups.stream().filter(this::isSurplus).toList()) {
+            int id = group.id();
+            if (!remote.counts(id)) {
                 LOG.info("group {} is on other nodes now", id);
                 groups.remove(group);
-                listener.goes(group);
                 group.end();
                 Directories.remove(config.dir().resolve("g" + id));
             }
         }
     }
 
-    private synchronized void follow(ClusterMetadata state) throws IOException, InterruptedException {
-        ClusterMap map = state.map().epoch() == 0 ? identity.map() : ClusterMapCodec.decode(state.map().bytes());
+    private synchronized void follow(ClusterMap map, ClusterSpec spec, RemoteGroups remote)
+            throws IOException, InterruptedException {
         if (closed || map.node(self.id()) == null) {
             return;
         }
         raft.memberIds(ids(map));
         for (ClusterMap.Group group : map.groups()) {
-            if (isMember(group) && groups.stream().noneMatch(here -> here.spec().id() == group.id())) {
-                HostedGroup known = founding.remove(group.id());
-                HostedGroup opened = known != null ? known : open(group, addresses(map, id -> isOther(group, id)));
-                groups.add((int) groups.stream().filter(here -> here.spec().id() < group.id()).count(), opened);
-                listener.comes(opened);
+            if (isMember(group) && groups.find(group.id()).isEmpty()) {
+                Replica known = bootstrapping.remove(group.id());
+                Replica opened = known != null ? known : open(group, addresses(map, id -> isOther(group, id)));
+                groups.add(opened);
                 LOG.info("group {} serves from now on", group.id());
             }
         }
-        ClusterSpec plan = state.groups();
-        plan.bootstrapping().forEach((id, initialMembers) -> {
+        spec.bootstrapping().forEach((id, initialMembers) -> {
             // With fewer of them the list would be another one.
             boolean complete = initialMembers.stream().allMatch(node -> map.node(node) != null);
-            if (complete && map.group(id) == null && !founding.containsKey(id) && initialMembers.contains(self.id())) {
-                LOG.info("group {} is being founded", id);
+            if (complete && map.group(id) == null && !bootstrapping.containsKey(id)
+                    && initialMembers.contains(self.id())) {
+                LOG.info("group {} is being bootstrapped", id);
                 ClusterMap.Group row = new ClusterMap.Group(id, List.of(), initialMembers);
-                founding.put(id, open(row, addresses(map, initialMembers::contains)));
+                bootstrapping.put(id, open(row, addresses(map, initialMembers::contains)));
             }
         });
-        end(map, plan);
-        leave();
+        end(map, spec);
+        leave(remote);
     }
 
     /** Groups that are neither in the map nor about to be have no slots, and never will have any. */
-    private void end(ClusterMap map, ClusterSpec plan) throws IOException {
+    private void end(ClusterMap map, ClusterSpec spec) throws IOException {
         ClusterMap kept = StartMap.kept(config.dir());
         if (kept == null ? map.epoch() > 1 : kept.epoch() < map.epoch()) {
             // A start would miss the directory of a group that stands there.
             throw new IOException("the newest map is not written down yet");
         }
-        Predicate<Integer> needed = id -> map.group(id) != null || plan.bootstrapping().containsKey(id);
-        List<HostedGroup> ended = new ArrayList<>(founding.values());
-        ended.addAll(groups);
-        ended.removeIf(group -> needed.test(group.spec().id()));
-        for (HostedGroup group : ended) {
-            LOG.info("group {} has ended", group.spec().id());
-            founding.remove(group.spec().id());
-            if (groups.remove(group)) {
-                listener.goes(group);
-            }
+        Predicate<Integer> needed = id -> map.group(id) != null || spec.bootstrapping().containsKey(id);
+        List<Replica> ended = new ArrayList<>(bootstrapping.values());
+        groups.forEach(ended::add);
+        ended.removeIf(group -> needed.test(group.id()));
+        for (Replica group : ended) {
+            LOG.info("group {} has ended", group.id());
+            bootstrapping.remove(group.id());
+            groups.remove(group);
             group.end();
         }
         for (Path directory : Directories.groups(config.dir())) {
             int id = Integer.parseInt(directory.getFileName().toString().substring(1));
-            if (id < plan.next() && !needed.test(id)) {
+            if (id < spec.next() && !needed.test(id)) {
                 Directories.remove(directory);
             }
         }
@@ -272,8 +239,8 @@ final class LocalReplicas implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        founding.values().forEach(HostedGroup::close);
-        groups.forEach(HostedGroup::close);
+        bootstrapping.values().forEach(Replica::close);
+        groups.forEach(Replica::close);
         raft.close();
     }
 }

@@ -2,14 +2,18 @@ package dev.balsa.node;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.StartMap;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.controller.Controller;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,28 +27,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the cluster's map, which the first group keeps: who leads a group brings its members in line with it. A node
- * that is not in the map any more hands over what it leads, and ends when the groups go on without it. One that has
- * moved says so there.
- *
- * <p>{@link #reconcile} is called by one thread; the map comes on the first group's loop.
+ * Reconciles Raft membership with the cluster map in the groups that this node leads. A node that has been removed from
+ * the map transfers its leaderships and stops, and a node whose address has changed updates the map.
  */
-final class MembershipReconciler {
+final class MembershipReconciler implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
-    /** Longer than any election: who hears of no leader for so many looks may have been removed while it was away. */
-    private static final int LOOKS_ALONE = 10;
+    /** Longer than any election. A node without a leader for so long may have been removed while it was down. */
+    private static final int ROUNDS_WITHOUT_LEADER = 10;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
 
     private final NodeView.Identity identity;
     private final ClusterMap.Node self;
-    private final List<HostedGroup> groups;
-    private final HostedGroup mapKeeper;
+    private final ReplicaRegistry groups;
+    private final MetadataStore metadata;
     private final Path directory;
     private final Executor background;
     private final Others others;
-    private CompletableFuture<?> step = CompletableFuture.completedFuture(null);
     private volatile @Nullable ClusterMap shared;
     private int alone;
-    private String told = "";
 
     /**
      * What lies outside.
@@ -59,19 +60,20 @@ final class MembershipReconciler {
      *
      * @param directory keeps the map for the next start
      */
-    MembershipReconciler(NodeView.Identity identity, List<HostedGroup> groups, Path directory, Executor background,
+    MembershipReconciler(NodeView.Identity identity, ReplicaRegistry groups, MetadataStore metadata, Path directory,
+            Executor background,
             Others others) {
         this.identity = identity;
         this.self = Objects.requireNonNull(identity.map().node(identity.nodeId()));
         this.groups = groups;
-        this.mapKeeper = groups.stream().filter(group -> group.spec().id() == 0).findFirst().orElseThrow();
+        this.metadata = metadata;
         this.directory = directory;
         this.background = background;
         this.others = others;
         if (identity.map().epoch() > 1) {
             setDesiredMembers(identity.map());
         }
-        mapKeeper.onMap(this::take);
+        metadata.watch(ClusterMetadata::map, SharedMap::epoch, this::take);
     }
 
     private void take(SharedMap changed) {
@@ -92,14 +94,14 @@ final class MembershipReconciler {
     }
 
     private void setDesiredMembers(ClusterMap map) {
-        for (HostedGroup group : groups) {
+        for (Replica group : groups) {
             group.raft().setDesiredMembers(desired(map, group));
         }
     }
 
     /** Ids by address. */
-    private static Map<String, String> desired(ClusterMap map, HostedGroup group) {
-        ClusterMap.Group row = map.group(group.spec().id());
+    private static Map<String, String> desired(ClusterMap map, Replica group) {
+        ClusterMap.Group row = map.group(group.id());
         return row == null ? Map.of() : map.nodes().stream()
                 .filter(node -> row.members().contains(node.id()))
                 .collect(Collectors.toMap(ClusterMap.Node::raftAddress, ClusterMap.Node::id, (id, _) -> id));
@@ -113,82 +115,63 @@ final class MembershipReconciler {
         }
     }
 
-    /** Takes the next step, if there is one. Called about once a second. */
-    void reconcile() {
+    @Override
+    public List<Step> reconcile(long nowMillis) {
         ClusterMap map = identity.map();
-        // One that this node is to leave may have done so, and tells it nothing any more.
+        // A group that this node is leaving may have stopped sending to it.
         boolean led = groups.stream().allMatch(group -> group.raft().leadership().leader() != null
                 || map.node(identity.nodeId()) != null && !desired(map, group).containsValue(identity.nodeId()));
         alone = led ? 0 : alone + 1;
-        if (!step.isDone()) {
-            return;
-        }
-        if (map.node(identity.nodeId()) == null) {
-            leave(map);
-        } else if (alone > LOOKS_ALONE) {
-            step = askAround(map);
-        } else if (map.epoch() > 1) {
-            publishOwnAddress();
-            followMap(map);
-        }
+        return List.of(new Step("membership change", () -> step(map)));
     }
 
-    private void followMap(ClusterMap map) {
-        // Those that have been opened since do not know it yet.
-        setDesiredMembers(map);
-        for (HostedGroup group : groups) {
-            if (group.raft().leadership().isLeader() && !group.raft().hasDesiredMembers()) {
-                // The replica of the first group here may be behind, and the map an old one.
-                step = mapKeeper.newestMap()
-                        .thenCompose(newest -> newest.epoch() > map.epoch()
-                                ? CompletableFuture.completedFuture(null) : group.raft().changeMembers())
-                        .whenComplete((_, failure) -> report(group, failure));
-                return;
+    private CompletableFuture<?> step(ClusterMap map) {
+        if (map.node(identity.nodeId()) == null) {
+            return leave(map);
+        }
+        if (alone > ROUNDS_WITHOUT_LEADER) {
+            return askAround(map).handle((_, _) -> true); // The other nodes may simply be down.
+        }
+        return map.epoch() > 1 ? CompletableFuture.allOf(publishOwnAddress(), followMap(map)) : DONE;
+    }
+
+    private CompletableFuture<?> followMap(ClusterMap map) {
+        setDesiredMembers(map); // For the replicas that have been opened since the map arrived.
+        for (Replica group : groups) {
+            if (group.isLeader() && !group.raft().hasDesiredMembers()) {
+                // The local metadata may be stale.
+                return metadata.replica().newest(state -> state.cluster().map().epoch())
+                        .thenCompose(epoch -> epoch > map.epoch() ? DONE : group.raft().changeMembers());
             }
         }
-    }
-
-    private synchronized void report(HostedGroup group, @Nullable Throwable failure) {
-        String what = failure == null ? "" : String.valueOf(failure.getMessage());
-        if (!what.equals(told) && !what.isEmpty()) {
-            LOG.warn("group {}: its members are not yet as the map has them, and it is tried again: {}",
-                    group.slots().name(), what);
-        }
-        told = what;
+        return DONE;
     }
 
     /** This node has other ports, or another address, than the map says. */
-    private void publishOwnAddress() {
+    private CompletableFuture<?> publishOwnAddress() {
         ClusterMap map = shared;
         ClusterMap.Node line = map == null ? null : map.node(self.id());
-        ClusterMap.Node leader = identity.leaders().leader(mapKeeper.spec().id());
-        if (map != null && line != null && !line.equals(self) && leader != null) {
-            step = enter(map, leader);
-        }
+        ClusterMap.Node leader = identity.leaders().leader(ReplicaRegistry.METADATA_GROUP);
+        return map != null && line != null && !line.equals(self) && leader != null ? enter(map, leader) : DONE;
     }
 
-    /** Has this node's line written into the map, unless somebody else changes it now; only a leader does it. */
+    /** Has this node's line written into the map, unless the map has changed. */
     private CompletableFuture<byte[]> enter(ClusterMap map, ClusterMap.Node leader) {
-        return others.ask.apply(leader.clusterAddress(), Args.of(
-                bytes("BALSA"), bytes("GROUP"), bytes("0"), bytes("BALSA"), bytes("SETMAP"),
-                ClusterMapCodec.encode(map.with(self).next())));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        return others.ask.apply(leader.clusterAddress(), InternalCommand.GROUP.args(0,
+                InternalCommand.SET_MAP.words(ClusterMapCodec.encode(map.with(self).next()))));
     }
 
     /**
-     * It may have been removed, or all others have moved, while it was away: somebody has a newer map. Or it wanted to
-     * found a cluster with others, who have one already that does not know it.
+     * Asks another node for a newer map. This node may have been removed, or the others may have moved, while it was
+     * down. It may also have been meant to bootstrap a cluster that the others have formed without it.
      */
     private CompletableFuture<?> askAround(ClusterMap map) {
         List<ClusterMap.Node> nodes = map.nodes().stream().filter(node -> !node.id().equals(self.id())).toList();
         if (nodes.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return DONE;
         }
         ClusterMap.Node asked = nodes.get(alone % nodes.size());
-        return others.ask.apply(asked.clusterAddress(), Args.of("BALSA", "MAP")).thenCompose(reply -> {
+        return others.ask.apply(asked.clusterAddress(), InternalCommand.MAP.args()).thenCompose(reply -> {
             ClusterMap heard = RespReply.parse(reply) instanceof RespReply.Bulk bulk
                     ? ClusterMapCodec.decode(bulk.bytes()) : ClusterMap.EMPTY;
             // Another cluster may be there by now.
@@ -208,22 +191,24 @@ final class MembershipReconciler {
         return groups.stream().allMatch(group -> group.raft().status().role().equals("waiting"));
     }
 
-    private void leave(ClusterMap map) {
+    private CompletableFuture<?> leave(ClusterMap map) {
+        CompletableFuture<?> step = DONE;
         boolean needed = false;
-        for (HostedGroup group : groups) {
-            needed |= group.raft().peers().contains(self.raftAddress()) && alone < LOOKS_ALONE;
+        for (Replica group : groups) {
+            needed |= group.raft().peers().contains(self.raftAddress()) && alone < ROUNDS_WITHOUT_LEADER;
             Map<String, String> desired = desired(map, group);
-            String next = group.raft().leadership().isLeader() ? group.successor(desired::containsKey) : null;
+            String next = group.isLeader() ? group.successor(desired::containsKey) : null;
             if (next != null) {
                 step = group.transferLeadership(next);
-            } else if (group.raft().leadership().isLeader()) {
-                // Nobody who could take over is a member yet.
-                followMap(map);
+            } else if (group.isLeader()) {
+                // No successor is a member yet.
+                step = followMap(map);
             }
         }
         if (!needed) {
             LOG.info("this node has left its cluster and stops; what is in {} is not needed any more", directory);
             others.left.run();
         }
+        return step;
     }
 }

@@ -1,23 +1,29 @@
 package dev.balsa.node;
 
 import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.command.Commands;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.InternalRequest;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.upstream.AtNodes;
-import dev.balsa.proxy.upstream.LeaderSource;
 import dev.balsa.proxy.upstream.UpstreamSettings;
 import dev.balsa.proxy.upstream.Upstreams;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +35,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     private final String nodeId;
     private final LeaderTable leaders;
     private final IntFunction<@Nullable Backend> local;
+    private final EventLoop loop;
     private final Upstreams upstreams;
     private final AtNodes atNodes;
     private final RemoteGroups elsewhere;
@@ -43,6 +50,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         this.nodeId = identity.nodeId();
         this.leaders = identity.leaders();
         this.local = local;
+        this.loop = loop;
         this.upstreams = new Upstreams(links, this);
         upstreams.follow(settings);
         this.atNodes = new AtNodes(upstreams);
@@ -125,6 +133,17 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     /** Asks another node, see {@link Upstreams#ask}. */
     CompletableFuture<byte[]> ask(EventLoop loop, String address, Args question) {
         return upstreams.ask(loop, address, question);
+    }
+
+    /** Sends a controller's command to the leader of a group. */
+    void send(int group, Args command, Consumer<Response> then) {
+        Backend backend = backend(group);
+        if (backend == null) {
+            then.accept(new Response.Refused(new Request.Refusal.Unavailable("there is no group " + group), command));
+        } else {
+            CommandSpec spec = Objects.requireNonNull(Commands.TABLE.find(command)).spec();
+            loop.execute(() -> backend.submit(new InternalRequest(spec, loop, then), command));
+        }
     }
 
     /** Answers BALSA AT. */

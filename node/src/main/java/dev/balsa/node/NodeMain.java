@@ -29,7 +29,7 @@ public final class NodeMain {
      */
     public static int run(NodeConfig config, Runnable serving, Consumer<String> joins) throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
-        Node node = new Node(config);
+        Node node = NodeBuilder.start(config);
         Thread stop = new Thread(() -> stopAndWait(node, closed), "balsa-stop");
         try (node) {
             Runtime.getRuntime().addShutdownHook(stop);

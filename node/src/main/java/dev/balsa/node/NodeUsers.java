@@ -1,7 +1,8 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proxy.acl.Definition;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Where a node has its users from: first its configuration, then what it knew when it ran last ({@code users} in its
- * directory), then the state of the cluster's first group. Stateless.
+ * directory), then the state of the metadata group. Stateless.
  *
  * <p>The file is there so that a node which was started, and whose log has not been replayed yet, does not go by its
  * configuration again.
@@ -37,7 +38,7 @@ final class NodeUsers {
     private NodeUsers() {}
 
     /** Comes before the ports open. @throws ConfigFile.ConfigException if the configured users are no good */
-    static void start(NodeConfig config, Settings settings, Frontend frontend, List<HostedGroup> groups)
+    static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
         settings.onChange("acl-pubsub-default", value -> {
@@ -68,17 +69,13 @@ final class NodeUsers {
                     + " have all rights with requirepass. Set cluster-secret");
         }
         AtomicBoolean warned = new AtomicBoolean(warn(config, configured, users));
-        for (HostedGroup group : groups) {
-            if (group.spec().id() == 0) {
-                group.onUsers(shared -> {
-                    changed(users, shared, file);
-                    // Once: by the log, if the node was stopped right after the change, or when users are changed.
-                    if (!warned.get()) {
-                        warned.set(warn(config, configured, users));
-                    }
-                });
+        metadata.watch(ClusterMetadata::users, SharedUsers::version, shared -> {
+            changed(users, shared, file);
+            // Once: during the replay, if the node was stopped right after the change, or when users are changed.
+            if (!warned.get()) {
+                warned.set(warn(config, configured, users));
             }
-        }
+        });
     }
 
     /** Says which configured users do not count. @return whether there are any */

@@ -7,12 +7,15 @@ import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.controller.balance.LoadBalancer;
 import dev.balsa.node.dump.DumpFile;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.observe.GroupState;
 import dev.balsa.node.observe.NodeState;
+import dev.balsa.node.psync.PsyncServer;
 import dev.balsa.node.replica.GroupLoad;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.SavedState;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.node.state.metadata.PlacementPolicy;
@@ -31,68 +34,53 @@ import org.jspecify.annotations.Nullable;
 final class NodeView implements NodeState {
     private final NodeConfig config;
     private final Identity identity;
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final DumpFile dump;
     private final Supplier<Frontend> frontend;
     private final Consumer<Boolean> shutdown;
     private final long startMillis = System.currentTimeMillis();
-    private volatile Supplier<List<String>> followers = List::of;
-    private volatile @Nullable BackupScheduler backups;
-    private volatile Supplier<List<String>> moves = List::of;
-    private volatile Supplier<String> balance = () -> "";
+    private final Services services;
+
+    /** The background services that report their state. */
+    record Services(DumpFile dump, PsyncServer psync, BackupScheduler backups, Supplier<List<String>> migrations,
+            LoadBalancer balancer) {}
 
     /** @param shutdown ends the process; true: without handing over leadership first */
-    NodeView(Identity identity, NodeConfig config, List<HostedGroup> groups, DumpFile dump, Supplier<Frontend> frontend,
+    NodeView(Identity identity, NodeConfig config, ReplicaRegistry groups, Services services,
+            Supplier<Frontend> frontend,
             Consumer<Boolean> shutdown) {
         this.config = config;
         this.identity = identity;
         this.groups = groups;
-        this.dump = dump;
+        this.services = services;
+        this.dump = services.dump();
         this.frontend = frontend;
         this.shutdown = shutdown;
     }
 
-    /** Who keeps backups. */
-    void backups(BackupScheduler duty) {
-        backups = duty;
-    }
-
     @Override
     public ContinuousBackup.Stats backups() {
-        BackupScheduler duty = backups;
-        return duty == null ? ContinuousBackup.Stats.NONE : duty.stats();
+        return services.backups.stats();
     }
 
     @Override
     public boolean backUp() {
-        BackupScheduler duty = backups;
-        return duty != null && duty.copyNow();
-    }
-
-    /** Who knows the servers of Redis that follow this node. */
-    void followers(Supplier<List<String>> source) {
-        followers = source;
-    }
-
-    /** Who knows what moves, and what is to. */
-    void movers(Supplier<List<String>> ofSlots, Supplier<String> byLoad) {
-        moves = ofSlots;
-        balance = byLoad;
+        return services.backups.copyNow();
     }
 
     @Override
     public List<String> moves() {
-        return moves.get();
+        return services.migrations.get();
     }
 
     @Override
     public String balance() {
-        return balance.get();
+        return services.balancer.next();
     }
 
     @Override
     public boolean isBehind() {
-        return groups.stream().anyMatch(HostedGroup::isBehind);
+        return groups.stream().anyMatch(Replica::isBehind);
     }
 
     @Override
@@ -107,8 +95,7 @@ final class NodeView implements NodeState {
 
     @Override
     public GroupLoad.Counters load(int group) {
-        return groups.stream().filter(here -> here.spec().id() == group).findFirst()
-                .map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
+        return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
     }
 
     /** Who this node is, and among whom. */
@@ -135,7 +122,7 @@ final class NodeView implements NodeState {
 
     @Override
     public int desiredGroups() {
-        return groups.getFirst().cluster().groups().desired();
+        return groups.metadataGroup().cluster().groups().desired();
     }
 
     @Override
@@ -148,7 +135,7 @@ final class NodeView implements NodeState {
 
     @Override
     public PlacementPolicy policy() {
-        return groups.getFirst().cluster().groups().policy();
+        return groups.metadataGroup().cluster().groups().policy();
     }
 
     @Override
@@ -174,7 +161,7 @@ final class NodeView implements NodeState {
     @Override
     public long usedBytes() {
         long used = 0;
-        for (HostedGroup group : groups) {
+        for (Replica group : groups) {
             used += group.usedBytes();
         }
         return used;
@@ -185,8 +172,8 @@ final class NodeView implements NodeState {
         return groups.stream().map(this::state).toList();
     }
 
-    private GroupState state(HostedGroup group) {
-        int id = group.spec().id();
+    private GroupState state(Replica group) {
+        int id = group.id();
         return new GroupState(Objects.requireNonNullElse(map().group(id), group.spec()),
                 leaders().leader(id), leaders().leaderChanges(id), group.raft().status(),
                 group.stats(), group.saved().view(), group.times());
@@ -194,7 +181,7 @@ final class NodeView implements NodeState {
 
     @Override
     public List<String> followers() {
-        return followers.get();
+        return services.psync.followers();
     }
 
     @Override
@@ -208,11 +195,11 @@ final class NodeView implements NodeState {
         if (map().nodes().size() > 1) {
             return save();
         }
-        return CompletableFuture.allOf(groups.stream().map(HostedGroup::pauseWrites).toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(groups.stream().map(Replica::pauseWrites).toArray(CompletableFuture[]::new))
                 .thenCompose(_ -> dump.save())
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
-                        groups.forEach(HostedGroup::resumeWrites);
+                        groups.forEach(Replica::resumeWrites);
                     }
                 });
     }
@@ -229,14 +216,14 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<Void> rewriteLogs() {
-        return CompletableFuture.allOf(groups.stream().map(HostedGroup::save).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(groups.stream().map(Replica::save).toArray(CompletableFuture[]::new));
     }
 
     @Override
     public CompletableFuture<Boolean> transferAll(@Nullable String toNodeId) {
         List<CompletableFuture<Boolean>> transfers = new ArrayList<>();
-        for (HostedGroup group : groups) {
-            if (group.raft().leadership().isLeader()) {
+        for (Replica group : groups) {
+            if (group.isLeader()) {
                 String peer =
                         group.successor(address -> toNodeId == null ? mayLead(address) : isAt(address, toNodeId));
                 peer = peer != null || toNodeId != null ? peer : group.successor(_ -> true);
@@ -271,14 +258,14 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<KeyCounts> keyCounts() {
-        List<CompletableFuture<@Nullable KeyCounts>> parts = groups.stream().map(HostedGroup::keyCounts).toList();
+        List<CompletableFuture<@Nullable KeyCounts>> parts = groups.stream().map(Replica::keyCounts).toList();
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(_ -> KeyCounts.sum(
                 parts.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList()));
     }
 
     @Override
     public KeyCounts lastKeyCounts() {
-        return KeyCounts.sum(groups.stream().map(HostedGroup::lastKeyCounts).filter(Objects::nonNull).toList());
+        return KeyCounts.sum(groups.stream().map(Replica::lastKeyCounts).filter(Objects::nonNull).toList());
     }
 
     @Override
@@ -291,22 +278,17 @@ final class NodeView implements NodeState {
         return ledWith(slot).thenCompose(group -> group.keysInSlot(slot, count));
     }
 
-    private CompletableFuture<HostedGroup> ledWith(int slot) {
+    private CompletableFuture<Replica> ledWith(int slot) {
         ClusterMap.Group group = leaders().groupOf(slot);
-        boolean here = group != null && groups.stream().anyMatch(each -> each.spec().id() == group.id());
-        if (group == null || !here || !hosted(group.id()).raft().leadership().isLeader()) {
+        boolean here = group != null && groups.find(group.id()).isPresent();
+        if (group == null || !here || !hosted(group.id()).isLeader()) {
             return CompletableFuture.failedFuture(new IllegalStateException("slot " + slot + " is not led by this node"));
         }
         return CompletableFuture.completedFuture(hosted(group.id()));
     }
 
-    private HostedGroup hosted(int id) {
-        for (HostedGroup group : groups) {
-            if (group.spec().id() == id) {
-                return group;
-            }
-        }
-        throw new IllegalArgumentException("this node has no group " + id);
+    private Replica hosted(int id) {
+        return groups.find(id).orElseThrow(() -> new IllegalArgumentException("this node has no group " + id));
     }
 
     @Override
@@ -316,7 +298,7 @@ final class NodeView implements NodeState {
 
     @Override
     public void resetCounts() {
-        groups.forEach(HostedGroup::resetCounts);
+        groups.forEach(Replica::resetCounts);
         frontend.get().stats().reset();
     }
 

@@ -3,8 +3,9 @@ package dev.balsa.node;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.observe.StatusReply;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.Args;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -15,18 +16,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads the groups that this node is no member of, and which slots they have: those who are say so. They are asked
- * in turn, and at once when a leader is wanted or a slot is missed. Thread-safe.
+ * Tracks the leaders and slots of the groups that have no replica on this node. Their members are polled in turn, and
+ * at once when a leader is unknown or a slot has moved. Thread-safe.
  */
 final class RemoteGroups {
-    private static final Args STATUS = Args.of("BALSA", "STATUS");
+    private static final Args STATUS = InternalCommand.STATUS.args();
     private static final int HURRY_MILLIS = 50;
     /** So many nodes are asked each second, however many there are. */
     private static final int ASKED_IN_TURN = 8;
@@ -58,7 +57,7 @@ final class RemoteGroups {
         this.loop = loop;
     }
 
-    /** The members of a group that has no replica here, else nobody; founders count as members. */
+    /** The members of a group that has no replica here, else nobody; initial members count. */
     private List<String> members(int group) {
         ClusterMap.Group row = leaders.map().group(group);
         List<String> members = row == null ? bootstrapping.getOrDefault(group, List.of()) : row.members();
@@ -72,7 +71,7 @@ final class RemoteGroups {
     /**
      * Called about once a second, by one thread.
      *
-     * @param initialMembers of the groups that are being founded
+     * @param initialMembers of the groups that are being bootstrapped
      */
     void tick(Map<Integer, List<String>> initialMembers) {
         bootstrapping = initialMembers;
@@ -105,13 +104,13 @@ final class RemoteGroups {
                             : CompletableFuture.completedFuture(answer))
                     .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                     .whenComplete((_, _) -> unanswered.remove(id))
-                    .thenAccept(answer -> onStatus(node, StatusReply.of(answer)));
+                    .thenAccept(answer -> onStatus(node, NodeReport.of(answer)));
         }
     }
 
-    private void onStatus(ClusterMap.Node node, StatusReply news) {
+    private void onStatus(ClusterMap.Node node, NodeReport news) {
         leaders.owners().learn(news.text("moved"));
-        for (StatusReply group : news.list("groups")) {
+        for (NodeReport group : news.list("groups")) {
             int id = (int) group.number("id");
             if (group.text("role").equals("leader") && isRemote(id)) {
                 // One that was deposed and does not know it has a lower term than the next.
@@ -156,7 +155,7 @@ final class RemoteGroups {
      * @throws IOException if its leader does not answer
      */
     synchronized boolean counts(int group) throws IOException, InterruptedException {
-        StatusReply now = leaderStatus(group);
+        NodeReport now = leaderStatus(group);
         ClusterMap.Node own = leaders.map().node(self);
         List<String> members = now == null ? List.of() : List.of(now.text("members").split(",", -1));
         if (now == null || own == null || members.size() < 2 && members.getFirst().isEmpty()
@@ -177,22 +176,15 @@ final class RemoteGroups {
         return true;
     }
 
-    /** A group as its leader sees it; null: nobody says that he leads it. */
-    private @Nullable StatusReply leaderStatus(int group) throws IOException, InterruptedException {
+    /** A group as its leader sees it; null if no node claims to lead it. */
+    private @Nullable NodeReport leaderStatus(int group) throws IOException, InterruptedException {
         ClusterMap.Node leader = leaders.leader(group);
         if (leader == null || leader.id().equals(self)) {
             return null;
         }
-        return StatusReply.of(get(ask.apply(leader.clusterAddress(), STATUS))).list("groups").stream()
+        return NodeReport.of(ThreadScheduler.VIRTUAL.await(ask.apply(leader.clusterAddress(), STATUS),
+                TimeUnit.SECONDS.toMillis(ANSWER_SECONDS))).groups().stream()
                 .filter(status -> status.number("id") == group && status.text("role").equals("leader"))
                 .findFirst().orElse(null);
-    }
-
-    private static byte[] get(CompletableFuture<byte[]> answer) throws IOException, InterruptedException {
-        try {
-            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("no answer: " + e, e);
-        }
     }
 }

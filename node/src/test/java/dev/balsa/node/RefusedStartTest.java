@@ -93,7 +93,7 @@ class RefusedStartTest {
     private static Throwable refusal(Path directory) {
         List<String> options = new ArrayList<>(OPTIONS);
         options.addAll(List.of("--dir", directory.toString()));
-        Throwable thrown = catchThrowable(() -> new Node(NodeConfig.load(null, options)).close());
+        Throwable thrown = catchThrowable(() -> NodeBuilder.start(NodeConfig.load(null, options)).close());
         assertThat(thrown).isInstanceOf(RaftStartException.class);
         return thrown;
     }

@@ -5,7 +5,7 @@ import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

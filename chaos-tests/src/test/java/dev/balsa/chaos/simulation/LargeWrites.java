@@ -1,7 +1,7 @@
 package dev.balsa.chaos.simulation;
 
-import static dev.balsa.proxy.backend.RequestBytes.request;
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.request;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.ReplicaState;

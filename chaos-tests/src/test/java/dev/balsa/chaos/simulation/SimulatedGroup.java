@@ -1,5 +1,8 @@
 package dev.balsa.chaos.simulation;
 
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.raft.memory.InMemoryRaft;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ final class SimulatedGroup implements AutoCloseable {
     private static final int REPLICAS = 3;
     private static final long WALL_MILLIS = 1_700_000_000_000L;
 
+    private final ClusterMap.Group row;
     private final Random random;
     private final ExecutorService background;
     private final InMemoryRaft raft;
@@ -23,8 +27,15 @@ final class SimulatedGroup implements AutoCloseable {
     private final long[] skew = new long[REPLICAS];
     private long nowMillis;
 
-    /** @param delayMillis of a message, at most */
+    /** Creates a group that starts with all slots. */
     SimulatedGroup(Random random, Path directory, ExecutorService background, int delayMillis) {
+        this(new ClusterMap.Group(0, List.of(new SlotRange(0, Slots.COUNT - 1)), List.of()), random, directory,
+                background, delayMillis);
+    }
+
+    /** @param delayMillis of a message, at most */
+    SimulatedGroup(ClusterMap.Group row, Random random, Path directory, ExecutorService background, int delayMillis) {
+        this.row = row;
         this.random = random;
         this.background = background;
         for (int i = 0; i < REPLICAS; i++) {
@@ -42,7 +53,7 @@ final class SimulatedGroup implements AutoCloseable {
     }
 
     private SimulatedReplica replica(int number) {
-        return new SimulatedReplica(() -> WALL_MILLIS + skew[number] + nowMillis, () -> nowMillis * 1_000_000,
+        return new SimulatedReplica(row, () -> WALL_MILLIS + skew[number] + nowMillis, () -> nowMillis * 1_000_000,
                 random.nextLong(), background);
     }
 

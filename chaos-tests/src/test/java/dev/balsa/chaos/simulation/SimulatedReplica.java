@@ -2,22 +2,18 @@ package dev.balsa.chaos.simulation;
 
 import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.value.EncodingLimits;
-import dev.balsa.node.replica.EntryRunner;
 import dev.balsa.node.replica.EvictionSettings;
 import dev.balsa.node.replica.GroupEnvironment;
-import dev.balsa.node.replica.LongReplies;
-import dev.balsa.node.replica.SavedState;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.replica.SlotGroupConfig;
 import dev.balsa.node.replica.SlotGroupStateMachine;
-import dev.balsa.node.replica.SnapshotTrigger;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,49 +24,43 @@ final class SimulatedReplica {
     private static final long ARENA_BYTES = 1 << 24;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ReplicaState state = newState();
-    private final SlotGroup group;
-    private final SlotGroupStateMachine machine;
+    private final Replica replica;
     private final ArrayDeque<Runnable> afterEntries = new ArrayDeque<>();
-    private @Nullable RaftGroup raft;
     private boolean up = true;
 
     /** @param wallMillis this replica's clock, which may be wrong; its seconds are as long as the others' */
-    SimulatedReplica(LongSupplier wallMillis, LongSupplier nanos, long seed, ExecutorService background) {
+    SimulatedReplica(ClusterMap.Group row, LongSupplier wallMillis, LongSupplier nanos, long seed,
+            ExecutorService background) {
         channel.freezeTime();
         SlotGroupConfig config = new SlotGroupConfig(
                 1, ARENA_BYTES, 1 << 16, 64, 1 << 16, 2, 1 << 20, 100, 1 << 20, () -> 1 << 30, 1 << 30, false);
-        EntryRunner runner = new EntryRunner(
-                state, new LongReplies(channel.eventLoop()), (request, args, took) -> {}, nanos);
-        this.group = new SlotGroup("simulated", config, channel.eventLoop(), new Surroundings(wallMillis), runner, seed);
-        this.machine = new SlotGroupStateMachine(group, config, new SlotGroupStateMachine.Parts(
-                SimulatedReplica::newState, background, new SnapshotTrigger(config.snapshotLogBytes(), () -> {}),
-                new SlotGroupStateMachine.Views(), new SavedState(), (term, address) -> {}, "self",
-                cause -> {
+        Replica.Surroundings shared = new Replica.Surroundings(new Surroundings(wallMillis, nanos), (_, _, _) -> {},
+                background, (_, _, _) -> {}, cause -> {
                     throw new IllegalStateException("a replica failed", cause);
-                }));
+                });
+        replica = new Replica(row, config, channel.eventLoop(), shared, "self", seed);
     }
 
-    private static ReplicaState newState() {
-        return new ReplicaState(1, ARENA_BYTES);
+    Replica replica() {
+        return replica;
     }
 
     StateMachine machine() {
-        return machine;
+        return replica.machine();
     }
 
     SlotGroup group() {
-        return group;
+        return replica.backend();
     }
 
     /** Connects it to its log. */
     void open(RaftGroup log) {
-        raft = log;
-        group.open(log);
+        replica.open(log);
+        channel.runPendingTasks();
     }
 
     RaftGroup raft() {
-        return Objects.requireNonNull(raft);
+        return replica.raft();
     }
 
     boolean isUp() {
@@ -88,7 +78,7 @@ final class SimulatedReplica {
     }
 
     DataDigest digest() {
-        try (StateSnapshot view = state.snapshot()) {
+        try (StateSnapshot view = replica.state().snapshot()) {
             return view.digest();
         }
     }
@@ -105,10 +95,15 @@ final class SimulatedReplica {
 
     /** Its process is gone. */
     void close() {
-        machine.close();
+        ((SlotGroupStateMachine) replica.machine()).close();
     }
 
-    private record Surroundings(LongSupplier wallMillis) implements GroupEnvironment {
+    private record Surroundings(LongSupplier wallMillis, LongSupplier clock) implements GroupEnvironment {
+        @Override
+        public long nanos() {
+            return clock.getAsLong();
+        }
+
         @Override
         public String clusterAddress(@Nullable String raftAddress) {
             return raftAddress == null ? "" : raftAddress;

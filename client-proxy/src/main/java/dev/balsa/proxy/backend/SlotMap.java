@@ -10,6 +10,9 @@ public final class SlotMap {
     /** No group, or no slot. */
     public static final int NONE = -1;
 
+    /** The error for a key whose slot belongs to no group. */
+    public static final String NOT_SERVED = "CLUSTERDOWN Hash slot not served";
+
     private final int[] groupOfSlot = new int[Slots.COUNT];
     private final int[] groups;
     private final int single;

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.command;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
@@ -39,7 +40,7 @@ public final class SessionCommands {
             case "readwrite" -> readOnly(session, false, reply);
             case "asking" -> asking(session, reply);
             case "monitor" -> monitor(client, pending, reply);
-            case "balsa|track" -> TrackingCommands.frontend(client, args, reply);
+            case String name when InternalCommand.TRACK.is(name) -> TrackingCommands.frontend(client, args, reply);
             case "reset" -> {
                 client.reset();
                 pending.silent(false);

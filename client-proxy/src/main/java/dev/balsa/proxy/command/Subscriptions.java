@@ -295,6 +295,6 @@ public final class Subscriptions implements Subscriber {
             return "";
         }
         String leader = group == SlotMap.NONE ? "" : client.frontend().view().leaderAddress(group);
-        return leader.isEmpty() ? Router.NOT_SERVED : "MOVED " + slot + " " + leader;
+        return leader.isEmpty() ? SlotMap.NOT_SERVED : "MOVED " + slot + " " + leader;
     }
 }

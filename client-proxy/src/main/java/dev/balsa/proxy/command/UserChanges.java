@@ -1,6 +1,7 @@
 package dev.balsa.proxy.command;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.Definition;
@@ -11,10 +12,8 @@ import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.GroupCall;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -56,7 +55,7 @@ public final class UserChanges {
      * {@code pending}.
      */
     static void catchUp(Client client, Pending pending, Runnable then) {
-        Args command = Args.of("BALSA", "GETUSERS");
+        Args command = InternalCommand.GET_USERS.args();
         CommandEntry entry = client.frontend().commands().find(command);
         if (entry == null) {
             then.run();
@@ -99,12 +98,12 @@ public final class UserChanges {
         }
 
         private void write(Plan.Change change) {
-            List<String> words = new ArrayList<>(List.of("BALSA", "SETUSERS", Long.toString(change.expected())));
+            List<String> words = new ArrayList<>();
             change.rules().forEach((name, rules) -> {
                 words.add(name);
                 words.add(rules);
             });
-            Args command = Args.of(words.toArray(new String[0]));
+            Args command = InternalCommand.SET_USERS.args(change.expected(), words);
             CommandEntry entry = client.frontend().commands().find(command);
             if (entry == null) {
                 router().fail(pending, "ERR this cluster does not know users yet");

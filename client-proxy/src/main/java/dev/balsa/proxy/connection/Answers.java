@@ -1,16 +1,17 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Request.Unblock;
-import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.command.Tracking;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.flow.OutputBuffer;
 import dev.balsa.proxy.flow.RepliesInOrder;
 import dev.balsa.proxy.flow.ReplyFlow;
@@ -72,15 +73,15 @@ final class Answers implements Outbox {
         }
     }
 
-    Answers(Connection client, Router router, OutputBuffer output) {
+    Answers(Connection client, CrossGroupRouter crossGroup, OutputBuffer output) {
         this.client = client;
         this.frontend = client.frontend();
         this.loop = client.loop();
-        this.router = router;
+        this.router = crossGroup.router();
         this.output = output;
         this.flow = new ReplyFlow(frontend, loop, client.peer(), output);
         this.replies = new RepliesInOrder(client.peer(), loop, ring, output, flow, this::sent);
-        this.submissions = new Submissions(router, client.session(), loop.loop(), ring);
+        this.submissions = new Submissions(crossGroup, client.session(), loop.loop(), ring);
     }
 
     /** A request that will be answered. */
@@ -253,7 +254,7 @@ final class Answers implements Outbox {
                 || !pending.entry().writes() && !StreamRead.mayBeRepeated(pending.spec(), what.args())) {
             return false;
         }
-        pending.hadLeader();
+        pending.restartTimeout();
         refused(pending, new Refusal.NotLeader(""), what.args());
         return true;
     }
@@ -334,7 +335,7 @@ final class Answers implements Outbox {
         }
         if (why instanceof Refusal.Moving moving && client.session().isFrontend() && !client.closed()) {
             // Other clients of that front must not wait with this one.
-            router.fail(pending, moving.line());
+            router.fail(pending, moving.errorLine());
             return;
         }
         if (client.closed() || !router.refused(pending, why, args, client.session().isFrontend())) {
@@ -350,7 +351,7 @@ final class Answers implements Outbox {
         waitedFor(pending, false);
         if (client.session().isFrontend() && !client.closed() && !pending.hasBegun()) {
             // Behind a front are many clients: it closes the connection of the one whose command it was.
-            router.fail(pending, InternalCommands.UNKNOWN);
+            router.fail(pending, ErrorCode.OUTCOME_UNKNOWN.line());
             return;
         }
         if (!answered(pending)) {

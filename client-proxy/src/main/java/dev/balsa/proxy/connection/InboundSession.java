@@ -1,6 +1,8 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SessionMessages;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.Pending;
@@ -45,7 +47,7 @@ final class InboundSession {
      * @param place of the reply among all of the connection
      */
     ReplySink replies(ReplySink to, CommandEntry entry, Args args, int of, long place) {
-        boolean opens = entry.name().equals("balsa|sender") && (args.is(2, "OPEN") || args.is(2, "OPENONE"));
+        boolean opens = InternalCommand.SESSION.is(entry.name()) && SessionMessages.Verb.opens(args);
         return opens ? new Opening(to, args.number(3), of, place) : to;
     }
 

@@ -2,9 +2,9 @@ package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.GroupEnvelope;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
@@ -13,6 +13,7 @@ import dev.balsa.proxy.command.SessionCommands;
 import dev.balsa.proxy.command.Subscriptions;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.command.UserChanges;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.flow.Submissions;
 import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Frontend;
@@ -41,6 +42,7 @@ final class RequestDispatcher implements Requests {
     private final LoopState loop;
     private final Session session;
     private final Router router;
+    private final CrossGroupRouter crossGroup;
     private final Answers answers;
     private final Submissions submissions;
     private final Transactions transactions;
@@ -58,17 +60,18 @@ final class RequestDispatcher implements Requests {
     /** Where replies go while a command of a transaction is executed. */
     private @Nullable ReplySink within;
 
-    RequestDispatcher(Connection client, Router router, Answers answers) {
+    RequestDispatcher(Connection client, CrossGroupRouter crossGroup, Answers answers) {
         this.client = client;
         this.frontend = client.frontend();
         this.loop = client.loop();
         this.session = client.session();
-        this.router = router;
+        this.crossGroup = crossGroup;
+        this.router = crossGroup.router();
         this.answers = answers;
         this.submissions = answers.submissions();
         this.scripts = new ScriptCalls(client);
         this.functions = new ReadingFunctions(client, router);
-        this.transactions = new Transactions(client, this, scripts, router);
+        this.transactions = new Transactions(client, this, scripts, crossGroup);
         this.subscriptions = new Subscriptions(client, this);
     }
 
@@ -179,7 +182,7 @@ final class RequestDispatcher implements Requests {
     private boolean byGroup(CommandEntry entry, Args args) {
         int group = router.groupOf(entry, args);
         if (session.isFrontend() && session.mode() == Mode.CLUSTER && router.hasMoved(group)) {
-            answerError(entry, new Refusal.Moving(router.slot()).line());
+            answerError(entry, new Refusal.Moving(router.slot()).errorLine());
             return true;
         }
         if (group < 0) {
@@ -232,7 +235,7 @@ final class RequestDispatcher implements Requests {
         Pending pending = take(entry).script(scripts.takeSent());
         answers.awaitAlone(pending);
         session.commandDone();
-        router.submitCrossGroup(pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
+        crossGroup.submit(pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
         return true;
     }
 
@@ -245,7 +248,7 @@ final class RequestDispatcher implements Requests {
                 case USERS -> UserChanges.run(client, take(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
                 case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, ADMIN ->
-                    router.submitCrossGroup(take(entry), Router.KEYLESS, args);
+                    crossGroup.submit(take(entry), Router.KEYLESS, args);
             }
         } finally {
             within = null;
@@ -406,7 +409,7 @@ final class RequestDispatcher implements Requests {
             return true;
         }
         if (!numbers.isFor(group)) {
-            answerError(entry, new Refusal.Moving(Math.max(0, slot)).line());
+            answerError(entry, new Refusal.Moving(Math.max(0, slot)).errorLine());
             return true;
         }
         boolean waits = entry.spec().mayWait(args);
@@ -442,7 +445,7 @@ final class RequestDispatcher implements Requests {
     }
 
     private boolean dispatchCrossGroup(CommandEntry entry, Args args, int target) {
-        if (router.isSplit(entry, target, args)) {
+        if (crossGroup.isSplit(entry, target, args)) {
             return split(entry, args);
         }
         if (answers.unanswered() > 0) {
@@ -455,7 +458,7 @@ final class RequestDispatcher implements Requests {
             answers.mayWait(pending, args);
         }
         session.commandDone();
-        router.submitCrossGroup(pending, target, args);
+        crossGroup.submit(pending, target, args);
         return true;
     }
 

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.route.ForwardingReplySink;
@@ -24,7 +25,7 @@ final class TransactionReplies extends ForwardingReplySink {
 
     /** Whether the request is a transaction as a group gets it. */
     static boolean areOf(CommandEntry entry) {
-        return entry.name().startsWith("balsa|exec");
+        return InternalCommand.isExec(entry.name());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Submissions implements Split.Owner {
     private final Router router;
+    private final CrossGroupRouter crossGroupRouter;
     private final Session session;
     private final EventLoop loop;
     private final ReplyRing ring;
@@ -33,8 +35,9 @@ public final class Submissions implements Split.Owner {
     private boolean closed;
 
     /** @param ring of all requests without a reply; the connection fills and empties it */
-    public Submissions(Router router, Session session, EventLoop loop, ReplyRing ring) {
-        this.router = router;
+    public Submissions(CrossGroupRouter crossGroupRouter, Session session, EventLoop loop, ReplyRing ring) {
+        this.crossGroupRouter = crossGroupRouter;
+        this.router = crossGroupRouter.router();
         this.session = session;
         this.loop = loop;
         this.ring = ring;
@@ -217,13 +220,13 @@ public final class Submissions implements Split.Owner {
         int group = router.reroute(pending, args, why);
         if (group >= 0) {
             submit(pending, args);
-        } else if (router.isSplit(pending.entry(), group, args)) {
+        } else if (crossGroupRouter.isSplit(pending.entry(), group, args)) {
             Split split = router.split(pending.entry(), args);
             submit(split, pending.split(split));
         } else {
             order.submitted(pending);
             crossGroup = pending;
-            router.submitCrossGroup(pending, group, args);
+            crossGroupRouter.submit(pending, group, args);
         }
     }
 

@@ -5,8 +5,9 @@ import dev.balsa.proto.acl.Denial.Reason;
 import dev.balsa.proto.acl.SortAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.GroupEnvelope;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.GroupEnvelope;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class AccessCheck {
             note(client, denial, entry, args, client.session().isInTransaction());
             return "NOPERM " + denial.message(user.name(), entry.name());
         }
-        if (entry.name().equals("balsa|at")) {
+        if (InternalCommand.AT.is(entry.name())) {
             Args inner = GroupEnvelope.inner(args);
             CommandEntry there = client.frontend().commands().find(inner);
             // One within another is refused by who serves it.
@@ -48,7 +49,7 @@ public final class AccessCheck {
 
     private static @Nullable Denial check(User user, CommandEntry entry, Args args) {
         // These two show the names or values of all keys.
-        boolean reveals = entry.name().equals("balsa|slow") || entry.name().equals("balsa|keys");
+        boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
         return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args)
                 ? new Denial(Reason.COMMAND, 0) : user.check(entry, args);
     }
@@ -62,7 +63,8 @@ public final class AccessCheck {
             return args;
         }
         CommandEntry served =
-                entry.name().equals("balsa|at") ? client.frontend().commands().find(GroupEnvelope.inner(args)) : entry;
+                InternalCommand.AT.is(entry.name()) ? client.frontend().commands().find(GroupEnvelope.inner(args))
+                : entry;
         if (served == null || !served.name().equals("config|get")) {
             return args;
         }
@@ -71,12 +73,11 @@ public final class AccessCheck {
         return Args.of(words);
     }
 
-    /** What they carry inside is not seen here, so they are for fronts, and for users who may everything. */
+    /** The ACL cannot see the commands inside these messages, so only proxies and unrestricted users may send them. */
     private static boolean isBetweenFrontends(String name) {
-        return name.startsWith("balsa|") && switch (name) {
-            case "balsa|at", "balsa|backups", "balsa|digest", "balsa|events", "balsa|feeds", "balsa|help",
-                    "balsa|history", "balsa|keys", "balsa|map", "balsa|slow", "balsa|status" ->
-                false;
+        return switch (InternalCommand.named(name)) {
+            case null -> InternalCommand.isInternal(name);
+            case AT, BACKUPS, DIGEST, EVENTS, FEEDS, HELP, HISTORY, KEYS, MAP, SLOW, STATUS -> false;
             default -> true;
         };
     }

@@ -15,6 +15,7 @@ import dev.balsa.proxy.backend.ClusterView;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
 import dev.balsa.proxy.buffer.RequestMemory;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.pubsub.Channels;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.tracking.Invalidations;
@@ -208,8 +209,8 @@ public final class Frontend {
         return state != null ? state : loops.computeIfAbsent(loop, l -> new LoopState(l, this));
     }
 
-    Router newRouter(Mode mode) {
-        return new Router(mode, view, admin, this::commands, settings);
+    CrossGroupRouter newRouter(Mode mode) {
+        return new CrossGroupRouter(new Router(mode, view, this::commands, settings), admin);
     }
 
     public ClientMemory clientMemory() {

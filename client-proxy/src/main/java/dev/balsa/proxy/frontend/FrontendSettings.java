@@ -1,8 +1,8 @@
 package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.resp.RespLimits;
+import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
-import dev.balsa.proxy.route.Retry;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What a front is configured to, changed while it runs ({@code CONFIG SET}). Thread-safe: every value is volatile and
  * stands for itself. Limits on what a client may send hold for connections made after the change, all others at once.
  */
-public final class FrontendSettings implements Retry.Limits {
+public final class FrontendSettings implements RouteLimits {
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
     private volatile String aclFile = "";

@@ -2,6 +2,7 @@ package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.latency.LatencyBuckets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,11 +135,11 @@ public final class FrontendStats {
 
     /** What a client has said, where fronts and groups use other words among themselves. */
     public static String shownAs(String command) {
-        return switch (command) {
-            case "balsa|exec", "balsa|execfree", "balsa|execread" -> "exec";
-            case "balsa|watch" -> "watch";
+        return switch (InternalCommand.named(command)) {
+            case EXEC, EXEC_FREE, EXEC_READ -> "exec";
+            case WATCH -> "watch";
             // Of Redis' containers the only one whose subcommands are not commands.
-            default -> command.startsWith("debug|") ? "debug" : command;
+            case null, default -> command.startsWith("debug|") ? "debug" : command;
         };
     }
 

@@ -4,6 +4,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -29,8 +30,8 @@ public final class LoopState {
     private static final int CUT_MIN_BYTES = 64 << 10;
 
     private final EventLoop loop;
-    private final Router plain;
-    private final Router cluster;
+    private final CrossGroupRouter plain;
+    private final CrossGroupRouter cluster;
     private final LoopStats stats = new LoopStats();
     private final KnownScripts scripts;
     private final ArrayDeque<Pending> pool = new ArrayDeque<>();
@@ -60,6 +61,10 @@ public final class LoopState {
     }
 
     public Router router(Mode mode) {
+        return crossGroup(mode).router();
+    }
+
+    public CrossGroupRouter crossGroup(Mode mode) {
         return mode == Mode.PLAIN ? plain : cluster;
     }
 

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.frontend;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.Users;
-import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.backend.Mode;
 import org.jspecify.annotations.Nullable;
 
@@ -203,7 +203,7 @@ public final class Session {
 
     /** Whether the client is a front, which tells the outcomes of its clients' commands apart. */
     public boolean isFrontend() {
-        return mode == Mode.CLUSTER && libName.equals(InternalCommands.LIBRARY) && account().user().unrestricted();
+        return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
     }
 
     public String libVersion() {

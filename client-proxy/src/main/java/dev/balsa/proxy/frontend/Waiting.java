@@ -2,7 +2,7 @@ package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.route.KeyNames;
+import dev.balsa.proxy.backend.KeyNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

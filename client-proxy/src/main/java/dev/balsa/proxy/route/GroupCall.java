@@ -36,7 +36,7 @@ public final class GroupCall extends GroupRequests {
     }
 
     @Override
-    void complete(byte[][] replies) {
+    protected void complete(byte[][] replies) {
         replied.accept(replies[0]);
     }
 }

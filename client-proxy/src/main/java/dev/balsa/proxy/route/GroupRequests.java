@@ -2,7 +2,6 @@ package dev.balsa.proxy.route;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.Arrays;
@@ -13,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * {@link #complete} when all are answered. A part whose outcome is unknown makes the whole unknown. Owned by an event
  * loop.
  */
-abstract class GroupRequests implements ReplySink {
+public abstract class GroupRequests implements ReplySink {
     private final Router router;
     private final Pending whole;
     private byte[][] replies = {};
@@ -21,21 +20,13 @@ abstract class GroupRequests implements ReplySink {
     private int unanswered;
     private boolean failed;
 
-    GroupRequests(Router router, Pending whole) {
+    protected GroupRequests(Router router, Pending whole) {
         this.router = router;
         this.whole = whole;
     }
 
-    final Router router() {
-        return router;
-    }
-
-    final Pending whole() {
-        return whole;
-    }
-
     /** Submits a request to each of these groups; at least one. */
-    final void submit(CommandEntry entry, int[] groups, Args request) {
+    public final void submit(CommandEntry entry, int[] groups, Args request) {
         replies = new byte[groups.length][];
         parts = new Pending[groups.length];
         unanswered = groups.length;
@@ -47,16 +38,7 @@ abstract class GroupRequests implements ReplySink {
         // All parts must exist before the first one is answered, which may happen at once.
         Pending[] submitted = parts;
         for (Pending part : submitted) {
-            submit(part, request);
-        }
-    }
-
-    private void submit(Pending part, Args args) {
-        Backend backend = router.backendOf(part.group());
-        if (backend == null) {
-            part.notExecuted(new Refusal.NotLeader(""), args);
-        } else {
-            backend.submit(part, args);
+            router.submitPart(part, request);
         }
     }
 
@@ -90,18 +72,19 @@ abstract class GroupRequests implements ReplySink {
 
     @Override
     public void refused(Pending part, Refusal refusal, Args args) {
-        long delay = refusal instanceof Refusal.Unavailable ? -1 : router.retry().delayMillis(part, refusal);
+        long delay = refusal instanceof Refusal.Unavailable ? -1 : router.delayMillis(part, refusal);
         if (delay < 0) {
-            router.fail(part, Retry.errorLine(refusal));
+            router.fail(part, refusal.errorLine());
             return;
         }
         part.keepRefused(refusal, args);
         if (refusal instanceof Refusal.Moving) {
-            var _ = whole.loop().schedule(() -> submit(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
+            var _ = whole.loop()
+                    .schedule(() -> router.submitPart(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
                     delay, TimeUnit.MILLISECONDS);
             return;
         }
-        var _ = whole.loop().schedule(() -> submit(part, part.resubmit()), delay, TimeUnit.MILLISECONDS);
+        var _ = whole.loop().schedule(() -> router.submitPart(part, part.resubmit()), delay, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -112,15 +95,15 @@ abstract class GroupRequests implements ReplySink {
     }
 
     /** Where a part goes that its group does not serve any more. */
-    int reroute(Pending part) {
+    protected int reroute(Pending part) {
         return part.group();
     }
 
     /** Whether a part's reply is the reply of the whole, whatever the others are. */
-    boolean isFailure(byte[] reply) {
+    protected boolean isFailure(byte[] reply) {
         return reply[0] == '-';
     }
 
     /** All parts are answered, none with a failure; answers the whole. */
-    abstract void complete(byte[][] replies);
+    protected abstract void complete(byte[][] replies);
 }

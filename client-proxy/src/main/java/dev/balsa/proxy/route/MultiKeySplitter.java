@@ -3,6 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Keys;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Split.Merge;
 import java.util.ArrayList;

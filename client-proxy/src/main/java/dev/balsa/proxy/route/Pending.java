@@ -4,9 +4,9 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import io.netty.channel.EventLoop;
 import java.util.Arrays;
@@ -37,8 +37,8 @@ public final class Pending implements Request {
     private int protocol;
     private long clientId;
     private long origin;
-    private boolean keepsCopies;
-    private boolean leavesNoTrace;
+    private boolean tracksKeys;
+    private boolean isNoTouch;
     private long script;
     private long sessionId;
     private long number;
@@ -90,8 +90,8 @@ public final class Pending implements Request {
         silent = false;
         begun = false;
         origin = 0;
-        keepsCopies = false;
-        leavesNoTrace = false;
+        tracksKeys = false;
+        isNoTouch = false;
         script = 0;
         sessionId = 0;
         outcomeTimeoutMillis = 0;
@@ -114,10 +114,10 @@ public final class Pending implements Request {
         return this;
     }
 
-    /** How its client reads: {@link #keepsCopies()} and {@link #leavesNoTrace()}. */
+    /** How its client reads: {@link #tracksKeys()} and {@link #isNoTouch()}. */
     public Pending reading(boolean tracks, boolean noTouch) {
-        keepsCopies = tracks;
-        leavesNoTrace = noTouch;
+        tracksKeys = tracks;
+        isNoTouch = noTouch;
         return this;
     }
 
@@ -166,7 +166,7 @@ public final class Pending implements Request {
     }
 
     /** The backend that it was submitted to. */
-    void servedBy(Backend backend) {
+    public void servedBy(Backend backend) {
         servedBy = backend;
     }
 
@@ -374,13 +374,13 @@ public final class Pending implements Request {
     }
 
     @Override
-    public boolean keepsCopies() {
-        return keepsCopies;
+    public boolean tracksKeys() {
+        return tracksKeys;
     }
 
     @Override
-    public boolean leavesNoTrace() {
-        return leavesNoTrace;
+    public boolean isNoTouch() {
+        return isNoTouch;
     }
 
     @Override
@@ -403,12 +403,12 @@ public final class Pending implements Request {
         return outcomeTimeoutMillis;
     }
 
-    void outcomeTimeoutMillis(long millis) {
+    public void outcomeTimeoutMillis(long millis) {
         outcomeTimeoutMillis = millis;
     }
 
     @Override
-    public void hadLeader() {
+    public void restartTimeout() {
         deadlineNanos = 0;
     }
 

@@ -3,20 +3,23 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
-import dev.balsa.proxy.backend.LongCommands;
+import dev.balsa.proxy.backend.Keys;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.backend.StreamRead;
-import java.util.Arrays;
-import java.util.Locale;
+import dev.balsa.proxy.twophase.CrossGroupCommand;
+import dev.balsa.proxy.twophase.SortPatterns;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -31,27 +34,24 @@ public final class Router {
     public static final int KEYLESS = -3;
 
     public static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
-    /** No group has the slot. */
-    public static final String NOT_SERVED = "CLUSTERDOWN Hash slot not served";
     /** Enough for an election; cluster-aware clients send a command again that is not answered in two seconds. */
     private static final long LEADER_WAIT_MILLIS = 1_000;
 
+    private static final Set<String> EVERY_SLOT = Set.of("dbsize", "keys", "flushdb", "flushall");
+
     private final Mode mode;
     private final ClusterView view;
-    private final Backend admin;
     private final Supplier<CommandIndex> commands;
     private final Retry retry;
-    private final Retry.Limits limits;
-    private final TransactionCoordinator coordinator = new TransactionCoordinator(this);
+    private final RouteLimits limits;
     private final Keys keys = new Keys();
     private final RespWriter error = new RespWriter(128);
     private final MultiKeySplitter splitter;
     private int slot;
 
-    public Router(Mode mode, ClusterView view, Backend admin, Supplier<CommandIndex> commands, Retry.Limits limits) {
+    public Router(Mode mode, ClusterView view, Supplier<CommandIndex> commands, RouteLimits limits) {
         this.mode = mode;
         this.view = view;
-        this.admin = admin;
         this.commands = commands;
         this.retry = new Retry(limits);
         this.limits = limits;
@@ -62,28 +62,20 @@ public final class Router {
         return mode;
     }
 
-    Retry retry() {
-        return retry;
-    }
-
-    Retry.Limits limits() {
+    public RouteLimits limits() {
         return limits;
     }
 
-    TransactionCoordinator coordinator() {
-        return coordinator;
-    }
-
     /** Until when what begins now is tried again. */
-    long deadlineNanos() {
+    public long deadlineNanos() {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.routeTimeoutMillis());
     }
 
-    CommandIndex commands() {
+    public CommandIndex commands() {
         return commands.get();
     }
 
-    ClusterMap map() {
+    public ClusterMap map() {
         return view.map();
     }
 
@@ -110,11 +102,11 @@ public final class Router {
 
     /** Whether one group answers for all. Another one that has no slots may get some at any moment. */
     private boolean isAlone(SlotMap slots, CommandEntry entry) {
-        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1 || !EverySlot.isFor(entry));
+        return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1 || !visitsEverySlot(entry));
     }
 
     /** The first, for a cluster-aware client the first that is led here. */
-    private int anyGroup(SlotMap slots) {
+    public int anyGroup(SlotMap slots) {
         for (int i = 0; mode == Mode.CLUSTER && i < slots.count(); i++) {
             if (view.leadsHere(slots.group(i))) {
                 return slots.group(i);
@@ -141,7 +133,7 @@ public final class Router {
      */
     public String servedElsewhere(CommandEntry entry, int group, boolean readOnly) {
         if (group == SlotMap.NONE) {
-            return NOT_SERVED;
+            return SlotMap.NOT_SERVED;
         }
         boolean here = mode == Mode.PLAIN || view.leadsHere(group) || readOnly && entry.spec().isReadOnly()
                 || slot != SlotMap.NONE && view.passesOn(slot);
@@ -150,7 +142,7 @@ public final class Router {
         }
         String leader = view.leaderAddress(group);
         int of = slot == SlotMap.NONE ? Math.max(0, view.slots().nextSlot(group, 0)) : slot;
-        return leader.isEmpty() ? NOT_SERVED : "MOVED " + of + " " + leader;
+        return leader.isEmpty() ? SlotMap.NOT_SERVED : "MOVED " + of + " " + leader;
     }
 
     private int groupOfKeys(SlotMap slots, CommandEntry entry, Args args) {
@@ -206,12 +198,12 @@ public final class Router {
         } else if (mode == Mode.CLUSTER && group != SlotMap.NONE) {
             pending.notExecuted(new Refusal.NotLeader(""), args);
         } else {
-            fail(pending, NOT_SERVED);
+            fail(pending, SlotMap.NOT_SERVED);
         }
     }
 
     /** It was refused while its waiting was ended: it waits nowhere. */
-    void answerUnblocked(Pending pending) {
+    public void answerUnblocked(Pending pending) {
         if (pending.unblocked() == Request.Unblock.ERROR) {
             fail(pending, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
         } else {
@@ -219,23 +211,9 @@ public final class Router {
         }
     }
 
-    /** Whether a command that no single group serves is to be {@link #split}. */
-    public boolean isSplit(CommandEntry entry, int target, Args args) {
-        return target == SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && mode == Mode.PLAIN
-                && !staysWhole(entry, args);
-    }
-
-    /** Whether a command that each group could do its part of is atomic instead. */
-    private boolean staysWhole(CommandEntry entry, Args args) {
-        boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : limits.splitsNothing()
-                && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
-        return wanted && spansGroups() && !coordinator.isRefused()
-                && LongCommands.bytes(args) <= limits.crossGroupMaxBytes();
-    }
-
     /**
-     * Whether it is an XREAD that waits for what is new, in a cluster: then it is {@link #submitCrossGroup}, to learn
-     * ids with which it can go on at the next leader.
+     * Whether it is an XREAD that waits for what is new, in a cluster: then it is submitted as a cross-group command,
+     * to learn ids with which it can go on at the next leader.
      */
     public boolean needsIds(CommandEntry entry, Args args) {
         if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups()
@@ -256,56 +234,9 @@ public final class Router {
         return splitter.split(entry, args, view.slots());
     }
 
-    /** Submits a command that no single group serves; nothing else of the connection is in flight meanwhile. */
-    public void submitCrossGroup(Pending pending, int target, Args args) {
-        if (target == SlotMap.NONE) {
-            fail(pending, NOT_SERVED);
-            return;
-        }
-        boolean spans = target == SEVERAL || pending.entry().kind() == CommandEntry.Kind.ONLY_GROUP;
-        if (spans && spansGroups() || staysWhole(pending.entry(), args)) {
-            span(pending, RequestBytes.copy(args));
-            return;
-        }
-        switch (pending.entry().kind()) {
-            // A cluster-aware client splits itself: it knows where the parts belong.
-            case SPLIT, KEYED -> fail(pending, crossSlot(pending.entry(), args));
-            case ANY_GROUP -> submit(pending.target(anyGroup(view.slots()), SlotMap.NONE), args);
-            case ALL_GROUPS -> new EveryGroup(this, pending).start(groupsInView(), args);
-            case ONLY_GROUP -> fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
-                    + " is not supported: the databases are spread over several groups, which do not change together");
-            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB -> {
-                pending.servedBy(admin);
-                admin.submit(pending, args);
-            }
-        }
-    }
-
     /** Whether commands run here whose keys belong to several groups. */
     public boolean spansGroups() {
         return mode == Mode.PLAIN && limits.spansGroups();
-    }
-
-    private void span(Pending pending, Args args) {
-        if (pending.entry().name().startsWith("xread")) {
-            new CrossGroupStreamRead(this, pending, args).start();
-        } else if (pending.spec().mayWait(args)) {
-            new CrossGroupPop(this, pending, args).start();
-        } else {
-            CrossGroupCommand command = new CrossGroupCommand(commands(), pending.database(), args);
-            new CrossGroupTransaction(this, pending, command, reply -> pending.reply(reply, 0, reply.length)).start();
-        }
-    }
-
-    /** A group cannot lend: what can be split is routed anew, and the rest refused. */
-    void withoutTwoPhaseCommit(Pending pending, CrossGroupCommand command) {
-        coordinator.refused();
-        CommandEntry.Kind kind = command.entry().kind();
-        if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
-            pending.notExecuted(new Refusal.Moving(0), command.args());
-        } else {
-            fail(pending, crossSlot(command.entry(), command.args()));
-        }
     }
 
     /** The group that runs a command, or a transaction as a group gets it, with keys of several groups. */
@@ -332,34 +263,10 @@ public final class Router {
     }
 
     /** Answers that nothing has run, because a watched key has changed. */
-    void answerNil(Pending pending) {
+    public void answerNil(Pending pending) {
         error.reset();
         error.protocol(pending.protocol()).nilArray();
         pending.reply(error.array(), 0, error.length());
-    }
-
-    private String crossSlot(CommandEntry entry, Args args) {
-        SlotMap slots = view.slots();
-        String patterns = SortPatterns.isSort(entry)
-                ? SortPatterns.refusal(slots, args, slots.groupOf(Slots.slot(args, 1)))
-                : null;
-        return patterns == null ? CROSSSLOT : patterns;
-    }
-
-    /**
-     * The groups that a keyless command is about: all of them for plain clients, those led here for cluster-aware
-     * ones.
-     */
-    private int[] groupsInView() {
-        SlotMap slots = view.slots();
-        int[] groups = new int[slots.count()];
-        int count = 0;
-        for (int i = 0; i < slots.count(); i++) {
-            if (mode == Mode.PLAIN || view.leadsHere(slots.group(i))) {
-                groups[count++] = slots.group(i);
-            }
-        }
-        return Arrays.copyOf(groups, count);
     }
 
     /**
@@ -416,7 +323,8 @@ public final class Router {
      * request is for several groups by now.
      */
     public int reroute(Pending pending, Args args, Refusal.Moving why) {
-        CommandEntry entry = args.count() > 1 && args.is(0, "BALSA") ? commands().find(args) : pending.entry();
+        CommandEntry entry = args.count() > 1 && args.is(0, InternalCommand.CONTAINER) ? commands().find(args)
+                : pending.entry();
         int group = entry == null ? KEYLESS : groupOf(entry, args);
         if (entry != null && CrossGroupCommand.isTransaction(entry) && spansGroups()) {
             CrossGroupCommand all = new CrossGroupCommand(commands(), pending.database(), args);
@@ -440,12 +348,12 @@ public final class Router {
 
     public void giveUp(Pending pending, Refusal refusal) {
         boolean unled = mode == Mode.CLUSTER && refusal instanceof Refusal.NotLeader;
-        fail(pending, unled ? NOT_SERVED : Retry.errorLine(refusal));
+        fail(pending, unled ? SlotMap.NOT_SERVED : refusal.errorLine());
     }
 
     private void moved(Pending pending, String leader, Args args) {
         if (leader.isEmpty()) {
-            fail(pending, NOT_SERVED);
+            fail(pending, SlotMap.NOT_SERVED);
             return;
         }
         int of = pending.slot() != SlotMap.NONE ? pending.slot() : slotOf(pending, args);
@@ -484,5 +392,24 @@ public final class Router {
     /** The backend that serves the group's commands, null if there is none here. */
     public @Nullable Backend backendOf(int group) {
         return mode == Mode.PLAIN ? view.backend(group) : view.local(group);
+    }
+
+    /** Submits a part of a command, which never leaves its group. */
+    public void submitPart(Pending part, Args args) {
+        Backend backend = backendOf(part.group());
+        if (backend == null) {
+            part.notExecuted(new Refusal.NotLeader(""), args);
+        } else {
+            backend.submit(part, args);
+        }
+    }
+
+    public boolean leadsHere(int group) {
+        return view.leadsHere(group);
+    }
+
+    /** Whether the command must see each slot exactly once, also during a migration. */
+    public static boolean visitsEverySlot(CommandEntry entry) {
+        return EVERY_SLOT.contains(entry.name());
     }
 }

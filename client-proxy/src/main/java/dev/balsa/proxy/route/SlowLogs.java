@@ -1,6 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.route;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
@@ -76,7 +77,7 @@ public final class Split implements ReplySink {
         for (int i = 0; i < parts.length; i++) {
             Pending part = new Pending().begin(this, answered.loop(), answered.entry());
             part.session(answered.database(), answered.protocol(), answered.clientId());
-            part.origin(answered.origin()).reading(answered.keepsCopies(), answered.leavesNoTrace());
+            part.origin(answered.origin()).reading(answered.tracksKeys(), answered.isNoTouch());
             part.startedNanos(answered.startedNanos());
             parts[i] = part.target(groups[i], SlotMap.NONE);
         }

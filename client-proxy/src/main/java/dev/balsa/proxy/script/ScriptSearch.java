@@ -1,6 +1,7 @@
 package dev.balsa.proxy.script;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Mode;
@@ -60,7 +61,7 @@ final class ScriptSearch implements ReplySink {
     }
 
     void start() {
-        send(target, Args.of("BALSA", "SCRIPT", sha));
+        send(target, InternalCommand.GET_SCRIPT.args(sha));
     }
 
     private void elsewhere() {
@@ -72,7 +73,7 @@ final class ScriptSearch implements ReplySink {
         }
         for (int i = 0; i < slots.count() && step == Step.ELSEWHERE; i++) {
             if (slots.group(i) != target) {
-                send(slots.group(i), Args.of("BALSA", "SCRIPT", sha));
+                send(slots.group(i), InternalCommand.GET_SCRIPT.args(sha));
             }
         }
     }
@@ -102,7 +103,7 @@ final class ScriptSearch implements ReplySink {
             }
             step = Step.GIVE;
             byte[] text = Arrays.copyOfRange(bytes, from + 1, offset + length - 2);
-            send(target, Args.of(bytes("BALSA"), bytes("KEEP"), text));
+            send(target, InternalCommand.PUT_SCRIPT.args(text));
         } else {
             answered(pending.group(), 0);
         }
@@ -167,9 +168,5 @@ final class ScriptSearch implements ReplySink {
     private void end(What what) {
         step = Step.DONE;
         done.accept(what);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

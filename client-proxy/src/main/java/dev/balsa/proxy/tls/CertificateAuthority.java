@@ -2,35 +2,42 @@ package dev.balsa.proxy.tls;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /**
- * An authority for a cluster that somebody tries out, and for tests: it lives as long as this object, its key is never
+ * A certificate authority for trial clusters and tests. It lives as long as this object, because its key is never
  * written. Certificates are X.509 version 3 over P-256, with what strict verifiers ask for (RFC 5280). Used by one
  * thread.
  */
 public final class CertificateAuthority {
-    private static final byte[] ECDSA_SHA256 = Der.sequence(Der.oid("1.2.840.10045.4.3.2"));
     private static final Duration BACK = Duration.ofDays(1);
-    private static final int SERIAL_BYTES = 16;
-    /** Of a public key as the JDK encodes P-256: what comes before its 65 bytes. */
-    private static final int POINT_OFFSET = 26;
 
     private final SecureRandom random = new SecureRandom();
     private final String name;
@@ -43,8 +50,7 @@ public final class CertificateAuthority {
         this.name = name;
         this.validity = validity;
         this.keys = newKeys();
-        this.certificate = Pem.text("CERTIFICATE", signed(name, keys, extension("2.5.29.19", Der.sequence(Der.yes())),
-                extension("2.5.29.15", Der.bits(1, (byte) 0x06))));
+        this.certificate = sign(name, keys.getPublic(), true, List.of());
     }
 
     /** Its own certificate, in PEM. */
@@ -55,13 +61,12 @@ public final class CertificateAuthority {
     /** Writes {@code DIR/FILE.crt}, and {@code DIR/FILE.key}, which only its owner may read. */
     public void issue(Path directory, String file, List<String> hosts) throws IOException {
         KeyPair own = newKeys();
-        byte[] leaf = signed(name + " " + file, own, extension("2.5.29.19", Der.sequence()),
-                extension("2.5.29.15", Der.bits(7, (byte) 0x80)), hosts.isEmpty() ? new byte[0] : alternatives(hosts));
+        String leaf = sign(name + " " + file, own.getPublic(), false, hosts);
         Path key = directory.resolve(file + ".key");
         Files.deleteIfExists(key);
         Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(key, Pem.text("PRIVATE KEY", own.getPrivate().getEncoded()));
-        Files.writeString(directory.resolve(file + ".crt"), Pem.text("CERTIFICATE", leaf));
+        Files.writeString(directory.resolve(file + ".crt"), leaf);
     }
 
     private static KeyPair newKeys() {
@@ -74,74 +79,36 @@ public final class CertificateAuthority {
         }
     }
 
-    /** A certificate for the public one of {@code subjectKeys}, signed by this authority. */
-    private byte[] signed(String subject, KeyPair subjectKeys, byte[]... extensions) {
-        byte[] serial = new byte[SERIAL_BYTES];
-        random.nextBytes(serial);
+    /** Returns a certificate in PEM, signed by this authority. */
+    private String sign(String subject, PublicKey key, boolean authority, List<String> hosts) {
         Instant now = Instant.now();
-        List<byte[]> all = new ArrayList<>(List.of(extensions));
-        all.add(optional("2.5.29.14", Der.octets(keyId(subjectKeys))));
-        all.add(optional("2.5.29.35", Der.sequence(Der.implicit(0, keyId(keys)))));
-        byte[] body = Der.sequence(
-                Der.explicit(0, Der.integer(2)),
-                Der.integer(new BigInteger(1, serial)),
-                ECDSA_SHA256,
-                distinguished(name),
-                Der.sequence(Der.time(now.minus(BACK)), Der.time(now.plus(validity))),
-                distinguished(subject),
-                subjectKeys.getPublic().getEncoded(),
-                Der.explicit(3, Der.sequence(all.toArray(byte[][]::new))));
-        return Der.sequence(body, ECDSA_SHA256, Der.bits(0, sign(keys.getPrivate(), body)));
-    }
-
-    private static byte[] sign(PrivateKey key, byte[] body) {
+        GeneralName[] names = hosts.stream().map(host -> new GeneralName(
+                IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new);
         try {
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(key);
-            signature.update(body);
-            return signature.sign();
-        } catch (GeneralSecurityException e) {
+            JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
+            X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(distinguished(name),
+                    new BigInteger(128, random), Date.from(now.minus(BACK)), Date.from(now.plus(validity)),
+                    distinguished(subject), key)
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority))
+                    .addExtension(Extension.keyUsage, true,
+                            new KeyUsage(authority ? KeyUsage.keyCertSign | KeyUsage.cRLSign
+                                    : KeyUsage.digitalSignature))
+                    .addExtension(Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(key))
+                    .addExtension(Extension.authorityKeyIdentifier, false,
+                            ids.createAuthorityKeyIdentifier(keys.getPublic()));
+            if (names.length > 0) {
+                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+            }
+            return Pem.text("CERTIFICATE",
+                    builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
+                    .getEncoded());
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("every JDK signs with P-256", e);
         }
     }
 
-    private static byte[] distinguished(String commonName) {
-        return Der.sequence(Der.set(Der.sequence(Der.oid("2.5.4.3"), Der.text(commonName))));
-    }
-
-    private static byte[] extension(String oid, byte[] value) {
-        return Der.sequence(Der.oid(oid), Der.yes(), Der.octets(value));
-    }
-
-    private static byte[] optional(String oid, byte[] value) {
-        return Der.sequence(Der.oid(oid), Der.octets(value));
-    }
-
-    private static byte[] keyId(KeyPair pair) {
-        byte[] encoded = pair.getPublic().getEncoded();
-        try {
-            return MessageDigest.getInstance("SHA-1")
-                    .digest(Arrays.copyOfRange(encoded, POINT_OFFSET, encoded.length));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
-        }
-    }
-
-    /** Names and IPv4 addresses that the certificate is for. */
-    private static byte[] alternatives(List<String> hosts) {
-        byte[][] names = hosts.stream()
-                .map(host -> host.matches("[0-9.]+")
-                        ? Der.implicit(7, ipv4(host)) : Der.implicit(2, host.getBytes(StandardCharsets.US_ASCII)))
-                .toArray(byte[][]::new);
-        return optional("2.5.29.17", Der.sequence(names));
-    }
-
-    private static byte[] ipv4(String text) {
-        String[] parts = text.split("\\.", -1);
-        byte[] address = new byte[parts.length];
-        for (int i = 0; i < parts.length; i++) {
-            address[i] = (byte) Integer.parseInt(parts[i]);
-        }
-        return address;
+    private static X500Name distinguished(String commonName) {
+        return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
     }
 }

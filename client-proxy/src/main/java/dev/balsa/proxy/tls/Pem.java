@@ -1,64 +1,52 @@
 package dev.balsa.proxy.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
-import java.security.cert.CertificateFactory;
+import java.security.Provider;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
-import org.jspecify.annotations.Nullable;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.X509TrustedCertificateBlock;
+import org.bouncycastle.openssl.jcajce.JcePEMDecryptorProviderBuilder;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemObjectParser;
+import org.bouncycastle.util.io.pem.PemWriter;
 
-/**
- * Certificates and private keys as openssl writes them: PKCS#8, plain or encrypted, and the older forms of RSA and EC
- * keys, which the JDK does not read by itself. Functions; an {@link IOException} says what is wrong without the file's
- * name.
- */
+/** Reads certificates and private keys in the PEM forms of OpenSSL. Exceptions do not name the file. */
 final class Pem {
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*(.*?)\\s*-----END \\1-----", Pattern.DOTALL);
     private static final long FILE_BYTES_MAX = 1 << 20;
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
-    private static final byte[] RSA = Der.sequence(Der.oid("1.2.840.113549.1.1.1"), Der.nothing());
-    private static final String EC = "1.2.840.10045.2.1";
-    private static final String PBES2 = "1.2.840.113549.1.5.13";
-    private static final int CONTEXT_0 = 0xa0;
-    private static final String ANEW = ": write it anew by 'openssl pkcs8 -topk8'";
-
-    private record Block(String type, String body) {
-        byte[] bytes() throws IOException {
-            try {
-                return Base64.getMimeDecoder().decode(body);
-            } catch (IllegalArgumentException e) {
-                throw new IOException("its " + type + " is no base64: " + e.getMessage(), e);
-            }
-        }
-    }
 
     private Pem() {}
 
-    /** Every certificate of a file, in its order; at least one. */
+    /** Returns the certificates of a file in their order, at least one. */
     static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> found = new ArrayList<>();
-        for (Block block : blocks(file)) {
-            if (block.type.equals("CERTIFICATE")) {
-                found.add(certificate(block.bytes()));
+        for (Object block : read(file, "CERTIFICATE")) {
+            try {
+                found.add(new JcaX509CertificateConverter().getCertificate(block instanceof X509TrustedCertificateBlock
+                        trusted ? trusted.getCertificateHolder() : (X509CertificateHolder) block));
+            } catch (CertificateException | ClassCastException e) {
+                throw new IOException("a certificate in it cannot be read: " + e.getMessage(), e);
             }
         }
         if (found.isEmpty()) {
@@ -67,153 +55,92 @@ final class Pem {
         return found;
     }
 
-    private static X509Certificate certificate(byte[] bytes) throws IOException {
-        try {
-            return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(bytes));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("a certificate in it cannot be read: " + e.getMessage(), e);
-        }
-    }
-
-    /**
-     * The first private key of a file.
-     *
-     * @param password of an encrypted one; empty for none
-     */
+    /** Returns the first private key of a file. The password is empty if there is none. */
     static PrivateKey privateKey(Path file, String password) throws IOException {
-        byte[] curve = null;
-        for (Block block : blocks(file)) {
-            switch (block.type) {
-                case "EC PARAMETERS" -> curve = block.bytes();
-                case "PRIVATE KEY" -> {
-                    return key(new PKCS8EncodedKeySpec(block.bytes()));
-                }
-                case "ENCRYPTED PRIVATE KEY" -> {
-                    return key(decrypt(block.bytes(), password));
-                }
-                case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> {
-                    if (block.body.contains("Proc-Type")) {
-                        throw new IOException("its key is encrypted in an old form" + ANEW);
-                    }
-                    boolean rsa = block.type.startsWith("RSA");
-                    return key(new PKCS8EncodedKeySpec(rsa ? wrap(RSA, block.bytes()) : wrapEc(block.bytes(), curve)));
-                }
-                default -> {
-                    // A certificate, say.
-                }
-            }
+        List<Object> blocks = read(file, "PRIVATE KEY");
+        if (blocks.isEmpty()) {
+            throw new IOException("no private key in it");
         }
-        throw new IOException("no private key in it");
-    }
-
-    private static List<Block> blocks(Path file) throws IOException {
-        String text;
-        try {
-            if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
-            }
-            text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException e) {
-            throw new IOException("No such file or directory", e);
-        }
-        List<Block> blocks = new ArrayList<>();
-        Matcher matcher = BLOCK.matcher(text);
-        while (matcher.find()) {
-            blocks.add(new Block(matcher.group(1), matcher.group(2)));
-        }
-        return blocks;
-    }
-
-    private static PKCS8EncodedKeySpec decrypt(byte[] bytes, String password) throws IOException {
-        if (password.isEmpty()) {
-            throw new IOException("its key is encrypted: tls-key-file-pass is missing");
-        }
-        EncryptedPrivateKeyInfo info;
-        try {
-            info = new EncryptedPrivateKeyInfo(bytes);
-        } catch (IOException e) {
-            // Java does not know scrypt, for one.
-            throw new IOException("its key is encrypted in a form that Java does not read" + ANEW, e);
-        }
-        try {
-            // PBES2 names its algorithms in its parameters.
-            boolean named = info.getAlgName().equals("PBES2") || info.getAlgName().equals(PBES2);
-            String name = named ? info.getAlgParameters().toString() : info.getAlgName();
-            Cipher cipher = Cipher.getInstance(name);
-            cipher.init(
-                    Cipher.DECRYPT_MODE,
-                    SecretKeyFactory.getInstance(name).generateSecret(new PBEKeySpec(password.toCharArray())),
-                    info.getAlgParameters());
-            return info.getKeySpec(cipher);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IOException("its key is encrypted in a form that Java does not read" + ANEW, e);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("its key cannot be decrypted: is the password right?", e);
-        }
-    }
-
-    private static PrivateKey key(PKCS8EncodedKeySpec spec) throws IOException {
+        PrivateKeyInfo key = switch (blocks.getFirst()) {
+            case PrivateKeyInfo plain -> plain;
+            case PEMKeyPair traditional -> traditional.getPrivateKeyInfo();
+            default -> Decryption.decrypt(blocks.getFirst(), password);
+        };
         for (String algorithm : ALGORITHMS) {
             try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-            } catch (GeneralSecurityException e) {
-                // Of another kind, then.
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
+            } catch (GeneralSecurityException otherAlgorithm) {
+                // The next factory may accept it.
             }
         }
         throw new IOException("its key is none of " + ALGORITHMS);
     }
 
-    /** PKCS#8 around a key in the form of its kind. */
-    private static byte[] wrap(byte[] algorithm, byte[] key) {
-        return Der.sequence(Der.integer(0), algorithm, Der.octets(key));
+    /** Parses the blocks whose type ends with these words, and skips all others as OpenSSL does. */
+    private static List<Object> read(Path file, String type) throws IOException {
+        if (!Files.exists(file)) {
+            throw new IOException("No such file or directory");
+        }
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
+        }
+        // The parser wants each boundary on a line of its own, without indentation or a byte order mark.
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1)
+                .replaceAll("\\s*(-----(BEGIN|END) [A-Z0-9 ]+-----)\\s*", "\n$1\n");
+        try (Parser parser = new Parser(text)) {
+            return parser.readAll(type);
+        } catch (RuntimeException malformed) {
+            throw new IOException("it is no valid PEM: " + malformed.getMessage(), malformed);
+        }
     }
 
-    /** SEC 1 names the curve in its field 0, or the file does so in a block before. */
-    private static byte[] wrapEc(byte[] key, byte @Nullable [] curve) throws IOException {
-        byte[] named = curve != null ? curve : curveOf(key);
-        return wrap(Der.sequence(Der.oid(EC), named), key);
-    }
+    private static final class Parser extends PEMParser {
+        Parser(String text) {
+            super(new StringReader(text));
+        }
 
-    private static byte[] curveOf(byte[] key) throws IOException {
-        try {
-            int at = headerBytes(key, 0);
-            for (int end = at + length(key, 0); at < end; at += headerBytes(key, at) + length(key, at)) {
-                if ((key[at] & 0xff) == CONTEXT_0) {
-                    int from = at + headerBytes(key, at);
-                    return Arrays.copyOfRange(key, from, from + length(key, at));
+        List<Object> readAll(String type) throws IOException {
+            List<Object> objects = new ArrayList<>();
+            for (PemObject block = readPemObject(); block != null; block = readPemObject()) {
+                if (block.getType().endsWith(type) && parsers.get(block.getType()) instanceof PemObjectParser parser) {
+                    objects.add(parser.parseObject(block));
                 }
             }
-        } catch (ArrayIndexOutOfBoundsException e) {
-            throw new IOException("its EC key is cut off", e);
+            return objects;
         }
-        throw new IOException("its EC key does not name its curve");
     }
 
-    private static int headerBytes(byte[] der, int at) {
-        int first = der[at + 1] & 0xff;
-        return first < 0x80 ? 2 : 2 + (first & 0x7f);
+    /** A class of its own, so that the large provider is loaded for encrypted keys only. */
+    private static final class Decryption {
+        private static final Provider PROVIDER = new BouncyCastleProvider();
+
+        static PrivateKeyInfo decrypt(Object key, String password) throws IOException {
+            if (password.isEmpty()) {
+                throw new IOException("its key is encrypted: tls-key-file-pass is missing");
+            }
+            try {
+                if (key instanceof PEMEncryptedKeyPair traditional) {
+                    // This decryptor takes one byte from each char.
+                    String bytes = new String(password.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+                    return traditional.decryptKeyPair(new JcePEMDecryptorProviderBuilder().setProvider(PROVIDER)
+                            .build(bytes.toCharArray())).getPrivateKeyInfo();
+                }
+                return ((PKCS8EncryptedPrivateKeyInfo) key).decryptPrivateKeyInfo(
+                        new JcePKCSPBEInputDecryptorProviderBuilder().setProvider(PROVIDER)
+                                .build(password.toCharArray()));
+            } catch (IOException | PKCSException | RuntimeException e) {
+                throw new IOException("its key cannot be decrypted: is the password right? For a rare cipher, convert"
+                        + " the key with 'openssl pkcs8 -topk8'", e);
+            }
+        }
     }
 
-    private static int length(byte[] der, int at) {
-        int first = der[at + 1] & 0xff;
-        if (first < 0x80) {
-            return first;
+    /** Returns a block of a type such as {@code CERTIFICATE}. */
+    static String text(String type, byte[] bytes) throws IOException {
+        StringWriter text = new StringWriter();
+        try (PemWriter writer = new PemWriter(text)) {
+            writer.writeObject(new PemObject(type, bytes));
         }
-        int length = 0;
-        for (int i = 0; i < (first & 0x7f); i++) {
-            length = length << 8 | der[at + 2 + i] & 0xff;
-        }
-        return length;
-    }
-
-    /**
-     * A block of a file.
-     *
-     * @param type such as {@code CERTIFICATE}
-     */
-    static String text(String type, byte[] bytes) {
-        String body = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(bytes);
-        return "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n";
+        return text.toString();
     }
 }

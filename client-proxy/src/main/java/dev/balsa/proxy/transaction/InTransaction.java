@@ -11,7 +11,6 @@ import dev.balsa.proxy.frontend.Credentials;
 import dev.balsa.proxy.frontend.Requests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
-import dev.balsa.proxy.route.Retry;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -136,7 +135,7 @@ final class InTransaction implements ReplySink {
 
     @Override
     public void refused(Pending pending, Refusal refusal, Args args) {
-        finished(pending, error(Retry.errorLine(refusal)));
+        finished(pending, error(refusal.errorLine()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.transaction;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -46,11 +47,10 @@ final class RequestBuilder {
     }
 
     /** The request: {@code name}, then all that was added. */
-    Args request(String... name) {
+    Args request(InternalCommand command) {
         RequestBuilder whole = new RequestBuilder();
-        for (String word : name) {
-            whole.add(word);
-        }
+        whole.add(InternalCommand.CONTAINER);
+        whole.add(command.word());
         words.forEach(whole::add);
         return whole.request();
     }

@@ -2,23 +2,25 @@ package dev.balsa.proxy.transaction;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.internal.GroupEnvelope;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.backend.Backend;
-import dev.balsa.proxy.backend.GroupEnvelope;
+import dev.balsa.proxy.backend.KeyNames;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.command.Caller;
 import dev.balsa.proxy.command.Tracking;
+import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Requests;
 import dev.balsa.proxy.frontend.Session;
-import dev.balsa.proxy.route.KeyNames;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
@@ -68,6 +70,7 @@ public final class Transactions implements ReplySink {
     private final Requests requests;
     private final ScriptCalls calls;
     private final Router router;
+    private final CrossGroupRouter crossGroupRouter;
     private final List<Queued> queue = new ArrayList<>();
     /** Scripts that the group is taken to have. */
     private final List<Long> scripts = new ArrayList<>();
@@ -83,12 +86,13 @@ public final class Transactions implements ReplySink {
     private long queuedBytes;
     private Awaited awaited = Awaited.NOTHING;
 
-    public Transactions(Caller client, Requests requests, ScriptCalls calls, Router router) {
+    public Transactions(Caller client, Requests requests, ScriptCalls calls, CrossGroupRouter crossGroupRouter) {
         this.client = client;
         this.session = client.session();
         this.requests = requests;
         this.calls = calls;
-        this.router = router;
+        this.crossGroupRouter = crossGroupRouter;
+        this.router = crossGroupRouter.router();
     }
 
     /** Whether a reply must come before anything else of the connection is executed. */
@@ -315,7 +319,7 @@ public final class Transactions implements ReplySink {
 
     /** Its keys belong to several groups. */
     private boolean execCrossGroup() {
-        CommandEntry inner = client.frontend().commands().find("balsa|exec");
+        CommandEntry inner = client.frontend().commands().find(InternalCommand.EXEC.fullName());
         if (inner == null || client.outbox().unanswered() > 0 || requests.pauses(inner)) {
             return false;
         }
@@ -339,7 +343,7 @@ public final class Transactions implements ReplySink {
         if (!woven) {
             forget();
         }
-        router.submitCrossGroup(pending, Router.SEVERAL, whole);
+        crossGroupRouter.submit(pending, Router.SEVERAL, whole);
         return true;
     }
 
@@ -374,7 +378,8 @@ public final class Transactions implements ReplySink {
                 && queue.stream().allMatch(one -> one.own() || one.entry().spec().isReadOnly());
         watched.appendTo(words);
         boolean denied = Queued.append(queue, session.account().user(), words);
-        return words.request("BALSA", reads ? "EXECREAD" : denied ? "EXEC" : "EXECFREE");
+        return words.request(reads ? InternalCommand.EXEC_READ : denied ? InternalCommand.EXEC
+                : InternalCommand.EXEC_FREE);
     }
 
     /**
@@ -452,7 +457,7 @@ public final class Transactions implements ReplySink {
         int found = router.groupInTransaction(entry, args);
         boolean apart = found < 0 || others(found);
         if (found == SlotMap.NONE || apart && !router.spansGroups() || !watched.hasCapacityFor(args.count())) {
-            refuse(entry, found == SlotMap.NONE ? Router.NOT_SERVED
+            refuse(entry, found == SlotMap.NONE ? SlotMap.NOT_SERVED
                     : apart && !router.spansGroups() ? Router.CROSSSLOT : "ERR too many keys are watched");
             return true;
         }

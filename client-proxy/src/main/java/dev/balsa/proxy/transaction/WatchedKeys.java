@@ -2,6 +2,7 @@ package dev.balsa.proxy.transaction;
 
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.GroupCall;
@@ -90,7 +91,7 @@ final class WatchedKeys {
         asked = wanted;
         RequestBuilder words = new RequestBuilder();
         wanted.forEach(one -> words.add(one.key));
-        return words.request("BALSA", "WATCH");
+        return words.request(InternalCommand.WATCH);
     }
 
     /** Asks groups one after the other to mark the keys of WATCH, which is {@code whole}; {@code parts}: by group. */
@@ -140,7 +141,7 @@ final class WatchedKeys {
     Args release(int group) {
         RequestBuilder words = new RequestBuilder();
         marks.stream().filter(mark -> mark.group == group).forEach(mark -> append(mark, words));
-        return words.request("BALSA", "UNWATCH");
+        return words.request(InternalCommand.UNWATCH);
     }
 
     /** Nothing is watched any more. */

@@ -5,9 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.internal.GroupEnvelope;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.GroupEnvelope;
 import dev.balsa.proxy.backend.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,20 +93,19 @@ public final class AtNodes {
     private static boolean isAboutNode(String name) {
         return switch (name) {
             case "info", "role", "time", "lastsave", "bgsave", "client|list", "client|kill", "acl|log", "config|get",
-                    "balsa|backup", "balsa|backups", "balsa|digest", "balsa|events", "balsa|history", "balsa|keys",
-                    "balsa|slow", "balsa|status", "memory|stats", "memory|doctor",
+                    "memory|stats", "memory|doctor",
                     "slowlog|get", "slowlog|len", "slowlog|reset", "latency|doctor", "latency|histogram",
                     "latency|history", "latency|latest", "latency|reset" ->
                 true;
-            default -> false;
+            default -> isPolled(name) || InternalCommand.BACKUP.is(name) || InternalCommand.DIGEST.is(name);
         };
     }
 
     /** What consoles, {@code balsa top} and {@code balsa status --watch} ask for again and again. */
     private static boolean isPolled(String name) {
-        return switch (name) {
-            case "balsa|backups", "balsa|events", "balsa|history", "balsa|keys", "balsa|slow", "balsa|status" -> true;
-            default -> false;
+        return switch (InternalCommand.named(name)) {
+            case BACKUPS, EVENTS, HISTORY, KEYS, SLOW, STATUS -> true;
+            case null, default -> false;
         };
     }
 

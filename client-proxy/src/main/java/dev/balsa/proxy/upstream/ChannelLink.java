@@ -1,10 +1,10 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
@@ -166,7 +166,7 @@ final class ChannelLink {
         public void channelActive(ChannelHandlerContext ctx) {
             out.reset();
             words("HELLO", "3", "AUTH", LinkSecret.USER, settings.proof());
-            words("CLIENT", "SETINFO", "LIB-NAME", InternalCommands.LIBRARY);
+            words("CLIENT", "SETINFO", "LIB-NAME", InternalCommand.PROXY_LIBRARY);
             for (ChannelKind kind : ChannelKind.values()) {
                 subscribe(kind, owner.wanted(kind));
             }
@@ -186,9 +186,7 @@ final class ChannelLink {
             List<byte[]> prefixes = owner.trackedPrefixes();
             long asked = owner.trackedChanges();
             out.array(2L + prefixes.size());
-            out.bulk("BALSA");
-            out.bulk("TRACK");
-            prefixes.forEach(out::bulk);
+            InternalCommand.TRACK.words(prefixes).forEach(out::bulk);
             return () -> {
                 // Others may be wanted meanwhile: then they are confirmed by the next PONG.
                 if (attempt == this && owner.trackedChanges() == asked) {

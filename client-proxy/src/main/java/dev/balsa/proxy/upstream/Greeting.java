@@ -1,9 +1,11 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.LinkSecret;
-import dev.balsa.proxy.backend.InternalCommands;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
+import java.util.List;
 
 /** What a link says first on a new connection. Used once. */
 final class Greeting {
@@ -19,7 +21,7 @@ final class Greeting {
         if (key.database() != 0) {
             add("SELECT", Integer.toString(key.database()));
         }
-        add("CLIENT", "SETINFO", "LIB-NAME", InternalCommands.LIBRARY);
+        add("CLIENT", "SETINFO", "LIB-NAME", InternalCommand.PROXY_LIBRARY);
         add(key.lane() == Lane.BLOCKING ? new String[] {"CLIENT", "ID"} : new String[] {"PING"});
         if (numbers.areWanted()) {
             add(numbers.question());
@@ -27,10 +29,12 @@ final class Greeting {
     }
 
     private void add(String... words) {
-        text.array(words.length);
-        for (String word : words) {
-            text.bulk(word);
-        }
+        add(RequestBytes.words(List.of(words)));
+    }
+
+    private void add(List<byte[]> words) {
+        text.array(words.size());
+        words.forEach(text::bulk);
         replies++;
     }
 

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
 import org.jspecify.annotations.Nullable;
 

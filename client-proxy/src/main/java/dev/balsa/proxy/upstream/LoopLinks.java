@@ -1,13 +1,22 @@
 package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.InternalRequest;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.recovery.SessionRecovery;
 import dev.balsa.proxy.task.BackgroundFailures;
+import dev.balsa.proxy.task.EventLoopClock;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** The links of one event loop, and the watch over the nodes behind them. Owned by the loop. */
 final class LoopLinks {
     private static final int TIMEOUT = 5;
+    /** Stands for every query that the process itself sends to a node. */
+    private static final CommandSpec CONTROL = new CommandSpec("control", -1, CommandFlag.READONLY.bit(), 0, 0, 0,
+            List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
 
     private final EventLoop loop;
     private final UpstreamSettings settings;
@@ -43,7 +55,7 @@ final class LoopLinks {
         this.settings = settings;
         this.leaders = leaders;
         this.upstreams = upstreams;
-        sessionRecovery = new SessionRecovery(loop, upstreams, leaders, this);
+        sessionRecovery = new SessionRecovery(new EventLoopClock(loop), leaders, new RecoveryLinks());
         blocking = new BlockingLinks(loop, settings, leaders, this);
         watching = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("link health check", this::watch),
                 settings.pingMillis(), settings.pingMillis(), TimeUnit.MILLISECONDS);
@@ -82,14 +94,14 @@ final class LoopLinks {
         }
         // On a link for all groups, the reply of a step could stand behind a command that waits for this very loan.
         String name = request.spec().name();
-        boolean borrows = name.equals("balsa|lend") || name.startsWith("balsa|settle");
-        return !endsTransaction(request) && (borrows || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
+        boolean locks = InternalCommand.TXN_PREPARE.is(name) || CommitRequest.isOne(name);
+        return !endsTransaction(request) && (locks || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
     }
 
     private static boolean endsTransaction(Request request) {
-        return switch (request.spec().name()) {
-            case "balsa|peek", "balsa|return", "balsa|outcome", "balsa|settled" -> true;
-            default -> false;
+        return switch (InternalCommand.named(request.spec().name())) {
+            case TXN_READ, TXN_RELEASE, TXN_OUTCOME, TXN_FORGET -> true;
+            case null, default -> false;
         };
     }
 
@@ -103,7 +115,7 @@ final class LoopLinks {
             upstreams.leave(group);
             return true;
         }
-        return sessionRecovery.areUnderWay(group);
+        return sessionRecovery.isRunning(group);
     }
 
     /** Another node leads the group: its writes are not sent to others any more. */
@@ -132,9 +144,13 @@ final class LoopLinks {
     }
 
     CompletableFuture<byte[]> ask(String address, Args args, int protocol, Lane lane) {
-        ControlCall call = new ControlCall(loop, protocol);
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        Request call = new InternalRequest(CONTROL, loop, response -> {
+            boolean _ = response instanceof Response.Reply(byte[] bytes) ? answer.complete(bytes)
+                    : answer.completeExceptionally(new IOException(response.failure()));
+        }).protocol(protocol);
         link(address, 0, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
-        return call.answer();
+        return answer;
     }
 
     private NodeLink link(String address, int database, int protocol, Lane lane, int group) {
@@ -266,5 +282,22 @@ final class LoopLinks {
         links.clear();
         ofLongReplies.clear();
         last = null;
+    }
+
+    private final class RecoveryLinks implements SessionRecovery.Links {
+        @Override
+        public CompletableFuture<byte[]> ask(String address, Args message) {
+            return LoopLinks.this.ask(address, message, 2, Lane.RESUMING);
+        }
+
+        @Override
+        public void countSessions(int group, int more) {
+            upstreams.held(group, more);
+        }
+
+        @Override
+        public long timeoutMillis() {
+            return upstreams.resumeMillis();
+        }
     }
 }

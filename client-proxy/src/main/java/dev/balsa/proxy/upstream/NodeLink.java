@@ -1,14 +1,16 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReplyDecoder;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.InternalCommands;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.buffer.ByteQueue;
+import dev.balsa.proxy.recovery.SessionRecovery;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -387,14 +389,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         Request request = entry.request();
         boolean whole = requests.isSent(entry);
         String error = bytes[from] == '-' && !entry.begun ? errorLine(bytes, from, length) : "";
-        if (numbers.count() && error.equals(InternalCommands.UNKNOWN)) {
+        if (numbers.count() && error.equals(ErrorCode.OUTCOME_UNKNOWN.line())) {
             inFlight.addFirst(entry);
             lost(attempt, "it leads no longer");
             return;
         }
         numbers.answered(length);
         release(request, whole);
-        if (error.equals(InternalCommands.UNKNOWN)) {
+        if (error.equals(ErrorCode.OUTCOME_UNKNOWN.line())) {
             requests.remove(entry);
             recycle(entry);
             request.outcomeUnknown(key.address() + " leads no longer");
@@ -420,7 +422,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private void release(Request request, boolean sent) {
         if (sent && key.lane() == Lane.BLOCKING && System.nanoTime() - lastUsedNanos > TimeUnit.SECONDS.toNanos(1)) {
-            request.hadLeader();
+            request.restartTimeout();
         }
         onEmpty.accept(this, request);
     }
@@ -431,7 +433,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** What an error reply of a node means for the request, or null: it is the client's answer. */
     private @Nullable Refusal refusal(int group, String line) {
-        Refusal moving = Refusal.Moving.of(line);
+        int slot = ErrorCode.movingSlot(line);
+        Refusal moving = slot < 0 ? null : new Refusal.Moving(slot);
         if (moving != null || line.startsWith("MOVED ")) {
             leaders.slotsDiffer(key.address());
         }
@@ -523,7 +526,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                     || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
             boolean unknown = entry.end <= sent && lostForGood;
             release(request, entry.end <= sent);
-            if (resumption.tryAccept(request, unknown && group >= 0)) {
+            if (resumption.tryAccept(unknown && group >= 0 && !request.spec().isReadOnly())) {
                 resumption.add(request, requests.giveBack(entry));
                 recycle(entry);
             } else if (unknown) {

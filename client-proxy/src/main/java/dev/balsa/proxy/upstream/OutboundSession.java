@@ -1,12 +1,16 @@
 package dev.balsa.proxy.upstream;
 
-import dev.balsa.proxy.upstream.SessionRecovery.Recovery;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.SessionMessages.Verb;
+import dev.balsa.proxy.recovery.SessionRecovery;
+import dev.balsa.proxy.recovery.SessionRecovery.Recovery;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The numbers of a link's requests, for a group that keeps what its writes were answered: node and front count the
- * replies since the group has agreed. Each connection is a sender of its own. Owned by the link's loop.
+ * The client session of a link. Node and proxy both count the replies since the group opened the session, so sequence
+ * numbers need not be sent. Each connection is a new session. The link's loop owns the instance.
  */
 final class OutboundSession {
     private static final long ASKED_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -22,7 +26,7 @@ final class OutboundSession {
     private final int group;
     private final int protocol;
     private final SessionRecovery sessionRecovery;
-    private long sender;
+    private long session;
     private boolean agreed;
     private long answered;
     private long heardBytes;
@@ -43,10 +47,9 @@ final class OutboundSession {
     }
 
     /** What a new connection asks. */
-    String[] question() {
-        sender = ThreadLocalRandom.current().nextLong() >>> 1 | 1;
-        return new String[] {"BALSA", "GROUP", Integer.toString(group), "BALSA", "SENDER", single ? "OPENONE" : "OPEN",
-            Long.toString(sender), Integer.toString(protocol)};
+    List<byte[]> question() {
+        session = ThreadLocalRandom.current().nextLong() >>> 1 | 1;
+        return InternalCommand.GROUP.words(group, (single ? Verb.OPEN_SERIAL : Verb.OPEN).encode(session, protocol));
     }
 
     /** The group has answered. */
@@ -55,7 +58,7 @@ final class OutboundSession {
         refusedNanos = System.nanoTime();
         if (agrees) {
             agreed = true;
-            sessionRecovery.held(group, 1);
+            sessionRecovery.countSessions(group, 1);
         }
     }
 
@@ -75,16 +78,16 @@ final class OutboundSession {
         heardBytes += bytes > OK_BYTES ? bytes + EACH_BYTES : 1;
         if (agreed && !single && heardBytes > HEARD_BYTES) {
             heardBytes = 0;
-            sessionRecovery.acknowledge(address, group, sender, answered);
+            sessionRecovery.acknowledge(address, group, session, answered);
         }
     }
 
     /** The connection is lost; gives what goes on with its writes. */
     Recovery lost(String reason) {
-        Recovery rest = sessionRecovery.of(group, agreed ? sender : 0, answered, reason);
+        Recovery rest = sessionRecovery.of(group, agreed ? session : 0, answered, reason);
         if (agreed) {
             agreed = false;
-            sessionRecovery.held(group, -1);
+            sessionRecovery.countSessions(group, -1);
         }
         answered = 0;
         refused = false;

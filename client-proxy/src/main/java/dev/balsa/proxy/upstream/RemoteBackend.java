@@ -2,6 +2,7 @@ package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 

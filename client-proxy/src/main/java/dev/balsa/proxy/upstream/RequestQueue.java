@@ -1,11 +1,12 @@
 package dev.balsa.proxy.upstream;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.buffer.ByteQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -82,16 +83,16 @@ final class RequestQueue {
     private void begin(Args args, int words, long origin, int group) {
         frame.array((long) args.count() + words);
         if (origin != 0) {
-            envelope("FROM", origin);
+            envelope(InternalCommand.FROM, origin);
         }
         if (group >= 0) {
-            envelope("GROUP", group);
+            envelope(InternalCommand.GROUP, group);
         }
     }
 
-    private void envelope(String word, long number) {
-        frame.bulk("BALSA");
-        frame.bulk(word);
+    private void envelope(InternalCommand command, long number) {
+        frame.bulk(InternalCommand.CONTAINER);
+        frame.bulk(command.word());
         frame.bulk(number);
     }
 

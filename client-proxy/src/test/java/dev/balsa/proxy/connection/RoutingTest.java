@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.FakeGroup;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.backend.RequestBytes;
 import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;

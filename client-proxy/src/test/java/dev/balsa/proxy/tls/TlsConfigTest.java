@@ -9,9 +9,13 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Prerequisites;
 import io.netty.handler.ssl.ClientAuth;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.RSAPrivateKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,18 +148,35 @@ class TlsConfigTest {
 
     @Integration
     @Test
-    void a_key_in_a_form_that_java_does_not_read_comes_with_the_command_that_writes_it_anew() throws Exception {
-        for (List<String> form : List.of(
-                List.of("pkcs8", "-topk8", "-scrypt"),
-                List.of("pkcs8", "-topk8", "-v2", "camellia-256-cbc"),
-                List.of("rsa", "-traditional", "-aes128"))) {
-            List<String> command = new ArrayList<>(form);
-            Files.writeString(files.resolve("rsa.key"), openssl(List.of("genrsa", "2048")));
-            command.addAll(List.of("-in", file("rsa.key"), "-passout", "pass:dummy"));
-            Files.writeString(files.resolve("hidden.key"), openssl(command));
-            assertThatThrownBy(() -> use("node.crt", "hidden.key", "dummy", "ca.crt")).as(String.valueOf(form))
-                    .hasMessageContaining("write it anew by 'openssl pkcs8 -topk8'");
+    void every_common_encryption_of_openssl_is_read() throws Exception {
+        Files.writeString(files.resolve("rsa.key"), openssl(List.of("genrsa", "2048")));
+        for (String plain : List.of("rsa.key", "node.key")) {
+            PrivateKey expected = Pem.privateKey(files.resolve(plain), "");
+            for (String form : List.of("pkcs8 -topk8 -scrypt", "pkcs8 -topk8 -v2 camellia-256-cbc",
+                    "pkcs8 -topk8 -v2 aes-128-cbc -v2prf hmacWithSHA512", "pkcs8 -topk8 -v2 des3",
+                    "pkcs8 -topk8 -v1 PBE-SHA1-3DES", "pkey -traditional -aes128", "pkey -traditional -des3")) {
+                List<String> command = new ArrayList<>(List.of(form.split(" ", -1)));
+                command.addAll(List.of("-in", file(plain), "-passout", "pass:dummy"));
+                Files.writeString(files.resolve("hidden.key"), openssl(command));
+                assertThat(secret(Pem.privateKey(files.resolve("hidden.key"), "dummy"))).as(form)
+                        .isEqualTo(secret(expected));
+            }
         }
+    }
+
+    private static BigInteger secret(PrivateKey key) {
+        return key instanceof ECPrivateKey curve ? curve.getS() : ((RSAPrivateKey) key).getModulus();
+    }
+
+    @Integration
+    @Test
+    void trusted_certificates_foreign_blocks_and_a_byte_order_mark_are_read() throws Exception {
+        String trusted = openssl(List.of("x509", "-in", file("node.crt"), "-trustout", "-addtrust", "serverAuth"));
+        String foreign = "-----BEGIN DH PARAMETERS-----\nMAA=\n-----END DH PARAMETERS-----\n";
+        Files.writeString(files.resolve("all.pem"),
+                ("\uFEFF" + trusted + foreign + Files.readString(files.resolve("node.key"))).replace("\n", "\r\n"));
+        assertThat(Pem.certificates(files.resolve("all.pem"))).isEqualTo(Pem.certificates(files.resolve("node.crt")));
+        use("all.pem", "all.pem", "", "ca.crt");
     }
 
     @Integration

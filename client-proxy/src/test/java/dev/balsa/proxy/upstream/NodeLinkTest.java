@@ -11,6 +11,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.ScriptedNode;
 import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.ChannelConfig;

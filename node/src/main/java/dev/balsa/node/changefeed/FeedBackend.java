@@ -1,7 +1,7 @@
 package dev.balsa.node.changefeed;
 
 import dev.balsa.node.replica.ApplyListeners;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
@@ -20,7 +20,7 @@ final class FeedBackend implements Backend {
     private static final String XREAD = "xread";
     private static final int LOOK_MILLIS = 10;
 
-    private final HostedGroup group;
+    private final Replica group;
     private final ApplyListeners applyListeners;
     private final GroupFeed feed;
     private final List<FeedRead> waiting = new ArrayList<>();
@@ -28,14 +28,14 @@ final class FeedBackend implements Backend {
     private volatile long bytesMax;
     private volatile boolean open;
 
-    FeedBackend(HostedGroup group) {
+    FeedBackend(Replica group) {
         this.group = group;
-        this.applyListeners = group.slots().applyListeners();
+        this.applyListeners = group.listeners();
         feed = new GroupFeed(group, this::serveSoon);
     }
 
     int group() {
-        return group.spec().id();
+        return group.id();
     }
 
     /** The id behind which everything comes that is not committed yet. */
@@ -71,7 +71,7 @@ final class FeedBackend implements Backend {
             return;
         }
         if (most == 0 || open) {
-            group.slots().loop().execute(() -> {
+            group.loop().execute(() -> {
                 feed.keep(most, false);
                 if (most == 0 && open) {
                     open = false;
@@ -98,20 +98,20 @@ final class FeedBackend implements Backend {
     public void submit(Request request, Args args) {
         if (open && request.spec().name().equals(XREAD) && FeedRead.isOne(args)) {
             Args own = args.copy();
-            if (group.slots().loop().inEventLoop()) {
+            if (group.loop().inEventLoop()) {
                 read(request, own);
             } else {
-                group.slots().loop().execute(() -> read(request, own));
+                group.loop().execute(() -> read(request, own));
             }
         } else {
-            group.slots().submit(request, args);
+            group.backend().submit(request, args);
         }
     }
 
     private void read(Request request, Args args) {
-        if (!group.slots().leads() && !request.followerMayServe()) {
+        if (!group.backend().leads() && !request.followerMayServe()) {
             // Which says who leads.
-            group.slots().submit(request, args);
+            group.backend().submit(request, args);
             return;
         }
         FeedRead read = FeedRead.of(request, args, feed);
@@ -121,7 +121,7 @@ final class FeedBackend implements Backend {
         waiting.add(read);
         request.waits();
         if (read.blockMillis() > 0) {
-            var _ = group.slots().loop().schedule(() -> end(read, null), read.blockMillis(), TimeUnit.MILLISECONDS);
+            var _ = group.loop().schedule(() -> end(read, null), read.blockMillis(), TimeUnit.MILLISECONDS);
         }
         if (request.unblocked() != null) {
             end(read, request.unblocked());
@@ -138,7 +138,7 @@ final class FeedBackend implements Backend {
     private void serveSoon() {
         if (!waiting.isEmpty() && !looks) {
             looks = true;
-            var _ = group.slots().loop().schedule(() -> {
+            var _ = group.loop().schedule(() -> {
                 looks = false;
                 waiting.removeIf(read -> read.answer(feed));
             }, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -147,18 +147,18 @@ final class FeedBackend implements Backend {
 
     @Override
     public boolean isBusy() {
-        return group.slots().isBusy();
+        return group.backend().isBusy();
     }
 
     @Override
     public boolean isFull() {
-        return group.slots().isFull();
+        return group.backend().isFull();
     }
 
     @Override
     public boolean unblock(Request request) {
         if (open && request.spec().name().equals(XREAD)) {
-            group.slots().loop().execute(() -> {
+            group.loop().execute(() -> {
                 for (FeedRead read : List.copyOf(waiting)) {
                     if (read.request().equals(request)) {
                         end(read, request.unblocked());
@@ -166,6 +166,6 @@ final class FeedBackend implements Backend {
                 }
             });
         }
-        return group.slots().unblock(request);
+        return group.backend().unblock(request);
     }
 }

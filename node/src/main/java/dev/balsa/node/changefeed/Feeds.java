@@ -2,7 +2,9 @@ package dev.balsa.node.changefeed;
 
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
@@ -17,9 +19,10 @@ public final class Feeds {
     private volatile long bytesMax;
 
     /** @param missing why not all groups are here; empty: they are */
-    public Feeds(List<HostedGroup> groups, Settings settings, Supplier<String> missing) {
+    public Feeds(ReplicaRegistry groups, Settings settings, Supplier<String> missing) {
         this.missing = missing;
         groups.forEach(this::add);
+        groups.listen(new ReplicaRegistry.Listener(this::add, this::remove));
         settings.onChange("feed-max-bytes", value -> {
             bytesMax = Long.parseLong(value);
             this.groups.forEach(group -> group.keep(bytesMax));
@@ -28,15 +31,15 @@ public final class Feeds {
     }
 
     /** A group more is here. */
-    public void add(HostedGroup group) {
+    private void add(Replica group) {
         FeedBackend feed = new FeedBackend(group);
         feed.keep(bytesMax);
         groups.add(feed);
     }
 
     /** A group has ended. */
-    public void remove(HostedGroup group) {
-        groups.removeIf(feed -> feed.group() == group.spec().id());
+    private void remove(Replica group) {
+        groups.removeIf(feed -> feed.group() == group.id());
     }
 
     /** A group of this node, with its feed; null: it is not here. */
@@ -55,7 +58,7 @@ public final class Feeds {
     }
 
     public AdminRow row() {
-        return new AdminRow("balsa|feeds", this::keys);
+        return new AdminRow(InternalCommand.FEEDS, this::keys);
     }
 
     // BALSA FEEDS: the key of each group's stream, and the id behind which the next changes come.

@@ -1,11 +1,12 @@
 package dev.balsa.node.changefeed;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replica.ApplyListener;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 
 /** What a group's newest entries have done. Owned by the group's loop. */
-final class GroupFeed extends EffectOutput implements ApplyListener {
+final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFeed.class);
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final int ENTRY_BYTES = 64;
@@ -33,7 +34,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener {
     private static final int BLOCK_MAX_BYTES = 256 << 10;
     private static final long UNKNOWN = -1;
 
-    private final HostedGroup group;
+    private final Replica group;
     private final Runnable news;
     private final Effects effects = new Effects(this);
     private final RespWriter text = new RespWriter(16 << 10);
@@ -72,7 +73,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener {
     }
 
     /** @param news called when there is more to read */
-    GroupFeed(HostedGroup group, Runnable news) {
+    GroupFeed(Replica group, Runnable news) {
         this.group = group;
         this.news = news;
     }
@@ -89,7 +90,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener {
     private void forget() {
         entries.clear();
         bytes = 0;
-        before = group.slots().runner().appliedIndex();
+        before = group.appliedIndex();
     }
 
     private void shrink() {
@@ -131,7 +132,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener {
 
     /** Index of the newest entry that is applied. */
     long newest() {
-        return group.slots().runner().appliedIndex();
+        return group.appliedIndex();
     }
 
     /** Whether everything behind an index is here. */

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

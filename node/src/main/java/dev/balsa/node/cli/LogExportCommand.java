@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.export.LogExport;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

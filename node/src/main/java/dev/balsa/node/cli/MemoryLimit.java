@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.client.UserError;
 import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.config.UserError;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 

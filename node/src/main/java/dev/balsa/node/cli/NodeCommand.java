@@ -1,8 +1,8 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proxy.config.UserError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
+import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.tls.TlsDirectives;

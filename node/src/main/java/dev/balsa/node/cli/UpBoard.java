@@ -1,6 +1,6 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.client.NodeReport;
+import dev.balsa.proto.internal.NodeReport;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.ZoneId;

@@ -1,12 +1,12 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.NodeIdentity;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.raft.segment.DiskSync;
 import java.io.IOException;

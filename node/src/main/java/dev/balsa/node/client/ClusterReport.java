@@ -3,7 +3,10 @@ package dev.balsa.node.client;
 import dev.balsa.node.config.NodeNames;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +78,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
 
     /** The map that a server goes by. */
     public static ClusterMap map(RespClient client, String address) throws IOException {
-        if (!(client.ask("BALSA", "MAP") instanceof RespReply.Bulk(byte[] bytes))) {
+        if (!(client.ask(InternalCommand.MAP.array()) instanceof RespReply.Bulk(byte[] bytes))) {
             throw new UserError(address + " does not know its cluster");
         }
         return ClusterMapCodec.decode(bytes);
@@ -102,7 +105,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     /** BALSA STATUS of the node at the other end. */
     public static NodeReport status(RespClient client) throws IOException {
         client.ask("HELLO", "3");
-        return NodeReport.of(client.ask("BALSA", "STATUS"));
+        return NodeReport.of(client.ask(InternalCommand.STATUS.array()));
     }
 
     /** For each group the node that leads it in the highest term. */
@@ -202,6 +205,6 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         all.put("epoch", map.epoch());
         all.put("nodes", nodes);
         all.put("groups", groups);
-        return Json.of(all);
+        return Json.indented(all);
     }
 }

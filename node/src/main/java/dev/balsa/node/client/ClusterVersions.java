@@ -1,6 +1,8 @@
 package dev.balsa.node.client;
 
 import dev.balsa.node.cluster.ClusterVersion;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 
@@ -14,7 +16,7 @@ public final class ClusterVersions {
     /** Those that answer, and are below a level. */
     public static List<ClusterReport.Answer> below(ClusterReport report, int level) {
         return report.answers().stream().filter(answer -> answer.report() != null
-                && answer.report().fields().containsKey(LEVEL) && answer.report().number(LEVEL) < level).toList();
+                && answer.report().has(LEVEL) && answer.report().number(LEVEL) < level).toList();
     }
 
     /** @throws UserError if a node may write nothing that the first version cannot read */
@@ -37,16 +39,16 @@ public final class ClusterVersions {
                     "there are the levels " + ClusterVersion.FIRST + " to " + ClusterVersion.NEWEST + ", not " + level);
         }
         for (ClusterReport.Answer answer : report.answers()) {
-            String node = ReplicaHealth.name(report, answer.node().id());
+            String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
                 throw new UserError(node + " does not answer, and may run a version that could not follow: start it"
                         + " with this one");
             }
-            if (!answer.report().fields().containsKey(LEVEL)) {
+            if (!answer.report().has(LEVEL)) {
                 throw new UserError(node + " runs an older version, which could not follow: upgrade it first");
             }
             // The release that knows level 2 at most does not report its highest level.
-            if (level > ClusterVersion.RESHARDING && !answer.report().fields().containsKey("level-max")) {
+            if (level > ClusterVersion.RESHARDING && !answer.report().has("level-max")) {
                 throw new UserError(node + " runs a version that does not know level " + level + ": upgrade it first");
             }
             // Scripts confirm level 2 of clusters that now begin at level 3.
@@ -61,7 +63,17 @@ public final class ClusterVersions {
     public static void raise(ClusterReport report, int level, ConnectOptions access) throws IOException {
         for (ClusterReport.Answer answer : below(report, level)) {
             try (RespClient client = RespClient.open(ClusterReport.addressOf(answer.node()), access, TIMEOUT_MILLIS)) {
-                client.ask("BALSA", "LEVEL", Integer.toString(level));
+                client.ask(InternalCommand.LEVEL.array(level));
+            }
+        }
+    }
+
+    /** @throws UserError if the status of a node lacks a field, which shows that its release cannot do something */
+    public static void requireField(ClusterReport report, String field, String ability) {
+        for (ClusterReport.Answer answer : report.answers()) {
+            if (answer.report() != null && !answer.report().has(field)) {
+                throw new UserError(report.map().name(answer.node().id()) + " runs an older version, which cannot "
+                        + ability + ": upgrade it first");
             }
         }
     }

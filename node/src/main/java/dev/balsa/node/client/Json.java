@@ -1,81 +1,75 @@
 package dev.balsa.node.client;
 
-import java.util.Iterator;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.PrettyPrinter;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes maps, lists, texts and numbers as JSON, two blanks to a level. Stateless. */
-final class Json {
+/** Writes maps, lists, strings, numbers and booleans as JSON. */
+public final class Json {
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+
     private Json() {}
 
-    static String of(@Nullable Object value) {
-        StringBuilder text = new StringBuilder();
-        write(text, value, 0);
+    /** Returns a modifiable map that keeps the order of its alternating names and values. */
+    public static Map<String, Object> object(Object... namesAndValues) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return fields;
+    }
+
+    public static String line(Object value) {
+        return write(value, null);
+    }
+
+    static String indented(Object value) {
+        DefaultIndenter lines = new DefaultIndenter("  ", "\n");
+        Separators separators = Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("").withArrayEmptySeparator("");
+        return write(value, new DefaultPrettyPrinter(separators).withObjectIndenter(lines).withArrayIndenter(lines));
+    }
+
+    private static String write(Object value, @Nullable PrettyPrinter layout) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(text).setPrettyPrinter(layout)) {
+            writeValue(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return text.toString();
     }
 
-    private static void write(StringBuilder text, @Nullable Object value, int depth) {
+    private static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
         switch (value) {
-            case null -> text.append("null");
-            case Number number -> text.append(number);
-            case Boolean truth -> text.append(truth);
-            case Map<?, ?> map -> {
-                text.append('{');
-                Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator();
-                while (entries.hasNext()) {
-                    Map.Entry<?, ?> entry = entries.next();
-                    line(text, depth + 1);
-                    quoted(text, String.valueOf(entry.getKey()));
-                    text.append(": ");
-                    write(text, entry.getValue(), depth + 1);
-                    text.append(entries.hasNext() ? "," : "");
+            case Map<?, ?> fields -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> field : fields.entrySet()) {
+                    json.writeFieldName(String.valueOf(field.getKey()));
+                    writeValue(json, field.getValue());
                 }
-                end(text, depth, map.isEmpty(), '}');
+                json.writeEndObject();
             }
-            case List<?> list -> {
-                text.append('[');
-                for (int i = 0; i < list.size(); i++) {
-                    line(text, depth + 1);
-                    write(text, list.get(i), depth + 1);
-                    text.append(i + 1 < list.size() ? "," : "");
+            case List<?> items -> {
+                json.writeStartArray();
+                for (Object item : items) {
+                    writeValue(json, item);
                 }
-                end(text, depth, list.isEmpty(), ']');
+                json.writeEndArray();
             }
-            default -> quoted(text, value.toString());
+            case null, default -> json.writeObject(value);
         }
-    }
-
-    private static void line(StringBuilder text, int depth) {
-        text.append('\n').append("  ".repeat(depth));
-    }
-
-    private static void end(StringBuilder text, int depth, boolean empty, char bracket) {
-        if (!empty) {
-            line(text, depth);
-        }
-        text.append(bracket);
-    }
-
-    private static void quoted(StringBuilder text, String value) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '"', '\\' -> text.append('\\').append(c);
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        text.append(c);
-                    }
-                }
-            }
-        }
-        text.append('"');
     }
 }

@@ -1,11 +1,11 @@
 package dev.balsa.node.client;
 
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.raft.GroupStatus.Follower;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a report says of who is up to date, as the leaders of the groups see it. Stateless. */
@@ -61,21 +61,16 @@ public final class ReplicaHealth {
         }
         if (report.answers().stream().anyMatch(answer -> answer.node().id().equals(member) && answer.report() != null
                 && answer.report().number("behind") != 0)) {
-            return name(report, member) + " is still applying its log";
+            return report.map().name(member) + " is still applying its log";
         }
         for (NodeReport follower : lead.report().list("followers")) {
             if (follower.text("id").equals(member) && follower.number("alive") != 0) {
                 long lag = follower.number("lag");
                 return lag <= Follower.LAG_MAX ? null
-                        : name(report, member) + " is " + String.format(Locale.ROOT, "%,d", lag) + " entries behind";
+                        : report.map().name(member) + " is " + String.format(Locale.ROOT, "%,d", lag)
+                        + " entries behind";
             }
         }
-        return name(report, member) + " is down";
-    }
-
-    /** {@code node 2}, as the tables have it. */
-    public static String name(ClusterReport report, String id) {
-        List<String> ids = report.map().nodes().stream().map(ClusterMap.Node::id).collect(Collectors.toList());
-        return ids.contains(id) ? "node " + (ids.indexOf(id) + 1) : "node " + id;
+        return report.map().name(member) + " is down";
     }
 }

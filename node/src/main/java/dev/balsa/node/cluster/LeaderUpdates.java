@@ -1,5 +1,6 @@
 package dev.balsa.node.cluster;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.SortedMap;
@@ -13,7 +14,7 @@ public final class LeaderUpdates {
 
     /** For one who knows so much. */
     public static Args question(LeaderTable known) {
-        return Args.of("BALSA", "LEADS", Long.toString(known.owners().stamp()));
+        return InternalCommand.LEADERS.args(known.owners().stamp());
     }
 
     /** What the node with that id replies. */

@@ -1,19 +1,16 @@
 package dev.balsa.node.controller;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.node.cluster.SlotSpread;
-import dev.balsa.node.replica.HostedGroup;
-import dev.balsa.node.reshard.Groups;
-import dev.balsa.node.reshard.NodeStatusClient;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,90 +29,65 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the number of groups with the cluster spec. The controller runs on the leader of the metadata group and
- * derives each step from the current state, so a new leader simply continues. Called by one thread; a step runs on
- * another.
+ * derives each step from the current state, so a new leader simply continues.
  */
-public final class GroupController {
+public final class GroupController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(GroupController.class);
-    /** After so many a group that is not founded is given up. */
+    /** A bootstrap is abandoned after so many rounds. */
     private static final int BOOTSTRAP_ROUNDS = 120;
 
-    private final List<HostedGroup> hosted;
-    private final Groups groups;
+    private final MetadataStore metadata;
+    private final ClusterClient cluster;
     private final NodeStatusClient nodes;
-    private volatile boolean busy;
-    private int looks;
-    private String told = "";
+    private int rounds;
 
-    /** @param hosted the groups that serve; the first one keeps map and plan */
-    public GroupController(List<HostedGroup> hosted, Groups groups, NodeStatusClient nodes) {
-        this.hosted = hosted;
-        this.groups = groups;
+    public GroupController(MetadataStore metadata, NodeStatusClient nodes) {
+        this.metadata = metadata;
+        this.cluster = metadata.cluster();
         this.nodes = nodes;
     }
 
-    /** Called about once a second. */
-    public void reconcile() {
-        HostedGroup first = hosted.getFirst();
-        ClusterSpec plan = first.cluster().groups();
-        boolean toDo = !plan.isDone() || !prunedPolicy(plan, groups.leaders().map()).equals(plan.policy());
-        if (!busy && toDo && first.raft().leadership().isLeader()) {
-            busy = true;
-            Thread.ofVirtual().name("balsa-steward").start(() -> {
-                try {
-                    step(Groups.get(first.newest(ReplicaState::cluster)));
-                    told = "";
-                } catch (IOException | RuntimeException e) {
-                    report(String.valueOf(e.getMessage()));
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                } finally {
-                    busy = false;
-                }
-            });
-        }
-    }
-
-    private void report(String why) {
-        if (!why.equals(told)) {
-            LOG.warn("the number of groups is not yet as wished, and it is tried again: {}", why);
-            told = why;
-        }
+    @Override
+    public List<Step> reconcile(long nowMillis) {
+        ClusterSpec spec = metadata.cached().groups();
+        boolean due = !spec.isDone() || !prunedPolicy(spec, cluster.leaders().map()).equals(spec.policy());
+        return due && metadata.isLeader() ? List.of(cluster.scheduler().step("resharding", () -> step(metadata.read())))
+                : List.of();
     }
 
     private void step(ClusterMetadata state) throws IOException, InterruptedException {
-        ClusterSpec plan = state.groups();
-        ClusterMap map = groups.map(state);
-        PlacementPolicy standing = prunedPolicy(plan, map);
-        if (!standing.equals(plan.policy())) {
-            change(plan.with(standing));
+        ClusterSpec spec = state.groups();
+        ClusterMap map = metadata.map(state);
+        PlacementPolicy pruned = prunedPolicy(spec, map);
+        if (!pruned.equals(spec.policy())) {
+            change(spec.with(pruned));
             return;
         }
-        if (plan.isDone()) {
+        if (spec.isDone()) {
             return;
         }
-        if (!plan.bootstrapping().isEmpty()) {
-            found(plan, map);
+        if (!spec.bootstrapping().isEmpty()) {
+            bootstrap(spec, map);
             return;
         }
-        looks = 0;
-        Map<ClusterMap.Group, SlotReport> all = groups.shown(map);
+        rounds = 0;
+        Map<ClusterMap.Group, SlotReport> all = cluster.slotReports(map);
         List<Integer> staying = all.entrySet().stream().filter(group -> !group.getValue().ended())
-                .map(group -> group.getKey().id()).limit(plan.desired()).toList();
-        if (staying.size() < plan.desired()) {
-            change(plan.found(ids(map), Placement.initialMembers(map, plan.desired() - staying.size(),
-                    plan.policy().spread(), Placement.zones(map, nodes.zones(map)))));
+                .map(group -> group.getKey().id()).limit(spec.desired()).toList();
+        if (staying.size() < spec.desired()) {
+            change(spec.found(ids(map), Placement.initialMembers(map, spec.desired() - staying.size(),
+                    spec.policy().spread(), Placement.zones(map, nodes.zones(map)))));
         } else if (spread(all, staying, map) && end(staying, map)) {
-            LOG.info("there are {} groups now, as wished", plan.desired());
-            change(plan.withGroupCount(0, ids(map)));
+            LOG.info("resharding to {} groups is complete", spec.desired());
+            change(spec.withGroupCount(0, ids(map)));
         }
     }
 
-    /** What is wished of nodes and groups that are there, without what is done. */
-    private PlacementPolicy prunedPolicy(ClusterSpec plan, ClusterMap map) {
-        PlacementPolicy policy = plan.policy().about(map.nodes().stream().map(ClusterMap.Node::id).toList(), ids(map));
+    /** Returns the policy without its entries for removed nodes and groups, and without completed requests. */
+    private PlacementPolicy prunedPolicy(ClusterSpec spec, ClusterMap map) {
+        PlacementPolicy policy = spec.policy().about(map.nodes().stream().map(ClusterMap.Node::id).toList(), ids(map));
         boolean spread = policy.balance() == PlacementPolicy.Balance.NOW && map.groups().stream().allMatch(group -> {
-            ClusterMap.Node leader = groups.leaders().leader(group.id());
+            ClusterMap.Node leader = cluster.leaders().leader(group.id());
             return leader != null && leader.id().equals(PreferredLeaders.of(map, group, policy));
         });
         return spread ? policy.with(PlacementPolicy.Balance.ON) : policy;
@@ -126,42 +98,42 @@ public final class GroupController {
     }
 
     private void change(ClusterSpec next) throws IOException, InterruptedException {
-        // If somebody else changes it now, the next look does it.
-        var _ = groups.set(next);
+        // After a conflict, the next round retries.
+        var _ = metadata.compareAndSet(next);
     }
 
     // -- more groups ------------------------------------------------------------------------------------------------
 
-    /** Brings groups into the map when they are founded. Until then nobody asks them, and they can be given up. */
-    private void found(ClusterSpec plan, ClusterMap map) throws IOException, InterruptedException {
-        boolean there = plan.bootstrapping().keySet().stream().allMatch(id -> map.group(id) != null);
-        boolean possible = plan.bootstrapping().values().stream().flatMap(List::stream)
+    /** Adds groups to the map once they have elected leaders. Until then they get no requests and can be abandoned. */
+    private void bootstrap(ClusterSpec spec, ClusterMap map) throws IOException, InterruptedException {
+        boolean there = spec.bootstrapping().keySet().stream().allMatch(id -> map.group(id) != null);
+        boolean possible = spec.bootstrapping().values().stream().flatMap(List::stream)
                 .allMatch(id -> map.node(id) != null);
         if (there || !possible) {
-            // Where a founder has left the cluster, the others found it anew under another number.
-            looks = 0;
-            change(plan.bootstrapped());
-        } else if (plan.bootstrapping().keySet().stream().allMatch(id -> groups.leaders().leader(id) != null)) {
+            // If an initial member has left the cluster, the group is bootstrapped again under another id.
+            rounds = 0;
+            change(spec.bootstrapped());
+        } else if (spec.bootstrapping().keySet().stream().allMatch(id -> cluster.leaders().leader(id) != null)) {
             // A node may have come since.
             List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
             List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
-            plan.bootstrapping().forEach((id, initialMembers) ->
-                    rows.add(new ClusterMap.Group(id, List.of(), plan.policy().spread().isAll() ? all
+            spec.bootstrapping().forEach((id, initialMembers) ->
+                    rows.add(new ClusterMap.Group(id, List.of(), spec.policy().spread().isAll() ? all
                             : initialMembers)));
-            if (groups.follow(new ClusterMap(map.epoch(), map.nodes(), rows))) {
-                LOG.info("groups {} are founded", plan.bootstrapping().keySet());
+            if (metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), rows))) {
+                LOG.info("groups {} are bootstrapped", spec.bootstrapping().keySet());
             }
-        } else if (++looks > BOOTSTRAP_ROUNDS) {
-            LOG.warn("groups {} are given up: not all nodes have founded them in two minutes. Nothing else has changed;"
-                    + " when all nodes are up, ask for them again", plan.bootstrapping().keySet());
-            looks = 0;
-            change(plan.givenUp());
+        } else if (++rounds > BOOTSTRAP_ROUNDS) {
+            LOG.warn("bootstrap of groups {} timed out after two minutes and was abandoned. Nothing else has changed;"
+                    + " request the groups again when all nodes are up", spec.bootstrapping().keySet());
+            rounds = 0;
+            change(spec.givenUp());
         }
     }
 
     // -- slots ------------------------------------------------------------------------------------------------------
 
-    /** Orders what has to move; true: nothing has, and the map says so. */
+    /** Requests the migrations that even out the slots. Returns true when none is needed and the map agrees. */
     private boolean spread(Map<ClusterMap.Group, SlotReport> all, List<Integer> staying, ClusterMap map)
             throws IOException, InterruptedException {
         boolean moving = false;
@@ -170,8 +142,8 @@ public final class GroupController {
             moving |= group.getValue().isMoving();
             held.put(group.getKey().id(), group.getValue().held());
             if (!staying.containsAll(group.getValue().orders().keySet())) {
-                // Somebody has ordered slots into a group that is to end.
-                Groups.get(groups.ask(group.getKey().id(), words("BALSA", "SLOTS", "CANCEL")));
+                // An operator has requested a migration into a group that is being removed.
+                cluster.call(group.getKey().id(), InternalCommand.SLOTS.words("CANCEL"));
             }
         }
         // The groups were asked one after the other: slots may have moved meanwhile.
@@ -180,14 +152,14 @@ public final class GroupController {
         }
         List<SlotSpread.Move> moves = SlotSpread.of(held, staying);
         for (SlotSpread.Move move : moves) {
-            groups.order(Objects.requireNonNull(map.group(move.source())), move.target(), move.slots());
+            cluster.requestMigration(Objects.requireNonNull(map.group(move.source())), move.target(), move.slots());
         }
         return moves.isEmpty() && map.groups().stream().allMatch(group -> group.slotSet().equals(held.get(group.id())));
     }
 
     // -- fewer groups -----------------------------------------------------------------------------------------------
 
-    /** Takes groups out of the map that are not to stay; true: there is none. */
+    /** Removes the surplus groups from the map. Returns true when none is left. */
     private boolean end(List<Integer> staying, ClusterMap map) throws IOException, InterruptedException {
         if (map.groups().size() == staying.size()) {
             return true;
@@ -195,13 +167,13 @@ public final class GroupController {
         for (int group : ids(map)) {
             // From then on it takes no slots: else some could come while it closes.
             if (!staying.contains(group)
-                    && Groups.number(Groups.get(groups.ask(group, words("BALSA", "SLOTS", "END", "")))) != 1) {
+                    && ClusterClient.number(cluster.call(group, InternalCommand.SLOTS.words("END", ""))) != 1) {
                 return false;
             }
         }
         List<ClusterMap.Group> rows =
                 map.groups().stream().filter(row -> staying.contains(row.id())).toList();
-        if (groups.follow(new ClusterMap(map.epoch(), map.nodes(), rows))) {
+        if (metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), rows))) {
             LOG.info("groups {} have ended", ids(map).stream().filter(id -> !staying.contains(id)).toList());
         }
         return false;

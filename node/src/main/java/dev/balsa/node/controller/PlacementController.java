@@ -1,14 +1,11 @@
 package dev.balsa.node.controller;
 
 import dev.balsa.node.cluster.Placement;
-import dev.balsa.node.replica.HostedGroup;
-import dev.balsa.node.reshard.Groups;
-import dev.balsa.node.reshard.NodeStatusClient;
-import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
+import dev.balsa.raft.RaftGroup;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,86 +19,71 @@ import org.slf4j.LoggerFactory;
 /**
  * Assigns replicas to nodes as {@link Placement} computes, when nodes join, leave or stay unreachable. The controller
  * is needed only if some nodes lack some groups. It runs on the leader of the metadata group, of which all nodes are
- * members; the leaders of the other groups follow the map. Called by one thread; a step runs on another.
+ * members; the leaders of the other groups follow the map.
  */
-public final class PlacementController {
+public final class PlacementController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementController.class);
-    private static final int LOOKS_BETWEEN = 3;
+    private static final int ROUNDS_BETWEEN = 3;
 
-    private final List<HostedGroup> hosted;
-    private final Groups groups;
+    private final MetadataStore metadata;
+    private final ClusterClient cluster;
     private final NodeStatusClient nodes;
     private final LongSupplier timeoutSeconds;
-    /** Since when members of the first group have not answered, by id. */
-    private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
-    private volatile boolean busy;
-    private volatile String told = "";
-    private int looks;
+    /** The time since which a node has not answered the leader of the metadata group, by node id. */
+    private final Map<String, Long> unreachableSince = new ConcurrentHashMap<>();
+    private volatile String reportedFull = "";
+    private int rounds;
 
     /**
-     * @param hosted the groups that have a replica here; the first one keeps map and wishes
      * @param timeoutSeconds after so long a dead node's replicas go to others; 0: never
      */
-    public PlacementController(List<HostedGroup> hosted, Groups groups, NodeStatusClient nodes,
+    public PlacementController(MetadataStore metadata, NodeStatusClient nodes,
             LongSupplier timeoutSeconds) {
-        this.hosted = hosted;
-        this.groups = groups;
+        this.metadata = metadata;
+        this.cluster = metadata.cluster();
         this.nodes = nodes;
         this.timeoutSeconds = timeoutSeconds;
     }
 
-    /** Called about once a second. */
-    public void reconcile() {
-        HostedGroup first = hosted.getFirst();
-        if (first.cluster().groups().policy().spread().isAll() || !first.raft().leadership().isLeader()) {
-            silentSince.clear();
-            return;
+    @Override
+    public List<Step> reconcile(long nowMillis) {
+        if (metadata.cached().groups().policy().spread().isAll() || !metadata.isLeader()) {
+            unreachableSince.clear();
+            return List.of();
         }
-        noteSilence(first);
-        if (!busy && looks++ % LOOKS_BETWEEN == 0) {
-            busy = true;
-            Thread.ofVirtual().name("balsa-replicas").start(() -> {
-                try {
-                    step(Groups.get(first.newest(ReplicaState::cluster)));
-                } catch (IOException | RuntimeException e) {
-                    LOG.debug("where replicas belong is looked at again", e);
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                } finally {
-                    busy = false;
-                }
-            });
-        }
+        noteUnreachable(metadata.replica().raft(), nowMillis);
+        return rounds++ % ROUNDS_BETWEEN != 0 ? List.of()
+                : List.of(cluster.scheduler().step("replica placement", () -> step(metadata.read(), nowMillis)));
     }
 
-    private void noteSilence(HostedGroup first) {
-        List<String> alive = first.raft().status().followers().stream()
+    private void noteUnreachable(RaftGroup log, long nowMillis) {
+        List<String> alive = log.status().followers().stream()
                 .filter(GroupStatus.Follower::alive).map(GroupStatus.Follower::peer).toList();
-        for (ClusterMap.Node node : groups.leaders().map().nodes()) {
-            if (alive.contains(node.raftAddress()) || node.raftAddress().equals(first.raft().leadership().leader())) {
-                silentSince.remove(node.id());
+        for (ClusterMap.Node node : cluster.leaders().map().nodes()) {
+            if (alive.contains(node.raftAddress()) || node.raftAddress().equals(log.leadership().leader())) {
+                unreachableSince.remove(node.id());
             } else {
-                silentSince.putIfAbsent(node.id(), System.nanoTime());
+                unreachableSince.putIfAbsent(node.id(), nowMillis);
             }
         }
     }
 
-    private void step(ClusterMetadata state) throws IOException, InterruptedException {
+    private void step(ClusterMetadata state, long nowMillis) throws IOException, InterruptedException {
         PlacementPolicy.Spread desired = state.groups().policy().spread();
         boolean off = state.groups().policy().balance() == PlacementPolicy.Balance.OFF;
         if (desired.isAll() || off || !state.groups().isDone()) {
             return;
         }
-        ClusterMap map = groups.map(state);
+        ClusterMap map = metadata.map(state);
         Map<String, String> zones = nodes.zones(map);
-        Map<String, String> able = Placement.zones(map, zones, node -> !isLost(node));
+        Map<String, String> able = Placement.zones(map, zones, node -> !isLost(node, nowMillis));
         if (able.size() < desired.replicas()) {
-            // Nobody else has room for what the dead ones had.
+            // Too few live nodes remain to replace the unreachable ones.
             able = Placement.zones(map, zones);
         }
         List<ClusterMap.Group> placed = Placement.of(map, desired, able);
         if (!placed.equals(map.groups()) && fits(map, placed)
-                && groups.follow(new ClusterMap(map.epoch(), map.nodes(), placed))) {
+                && metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), placed))) {
             placed.stream().filter(group -> !map.groups().contains(group)).forEach(group -> LOG.info(
                     "group {} belongs on {} from now on", group.id(), group.members().stream()
                             .map(map::node).map(node -> node == null ? "?" : node.clusterAddress()).toList()));
@@ -117,18 +99,18 @@ public final class PlacementController {
                     bytes.merge((int) group.number("id"), group.number("used-bytes"), Math::max));
         });
         String full = Placement.full(map.groups(), placed, bytes, room);
-        if (!full.equals(told) && !full.isEmpty()) {
+        if (!full.equals(reportedFull) && !full.isEmpty()) {
             ClusterMap.Node node = map.node(full);
             LOG.warn("replicas stay where they are: {} has no room for what it would get. Give it more memory or a"
                     + " higher maxmemory, or add a node", node == null ? full : node.clusterAddress());
         }
-        told = full;
+        reportedFull = full;
         return full.isEmpty();
     }
 
-    private boolean isLost(String node) {
-        Long since = silentSince.get(node);
+    private boolean isLost(String node, long nowMillis) {
+        Long since = unreachableSince.get(node);
         long timeout = timeoutSeconds.getAsLong();
-        return since != null && timeout > 0 && System.nanoTime() - since > TimeUnit.SECONDS.toNanos(timeout);
+        return since != null && timeout > 0 && nowMillis - since > TimeUnit.SECONDS.toMillis(timeout);
     }
 }

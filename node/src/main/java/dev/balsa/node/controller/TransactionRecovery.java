@@ -1,179 +1,131 @@
 package dev.balsa.node.controller;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
-
-import dev.balsa.node.replica.HostedGroup;
-import dev.balsa.node.reshard.Groups;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
-import dev.balsa.node.state.TransactionTable.Change;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages;
+import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers orphaned cross-group transactions in the groups that this node leads, by the protocol of {@link
- * TransactionTable}. The controller keeps no state that the next leader needs. Called by one thread; its steps run on
- * others.
+ * Completes the cross-group transactions whose proxy has failed, in the groups that this node leads. A participant asks
+ * the coordinator group for the outcome, and a coordinator group releases its participants; see {@link
+ * TransactionTable}.
  */
-public final class TransactionRecovery {
+public final class TransactionRecovery implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRecovery.class);
-    /** A front that lives is done long before. */
-    private static final long RETURN_MILLIS = 1_000;
-    private static final int CHANGE_WORDS = 5;
-    private static final int SELDOM = 16;
+    /** A live proxy releases the participants of a committed transaction much sooner. */
+    private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
+    /** A cluster of one group may still have transactions from the time when it had more. */
+    private static final int ROUNDS_BETWEEN_WITH_ONE_GROUP = 16;
 
-    private final List<HostedGroup> hosted;
-    private final Groups groups;
-    private final Set<Integer> busy = ConcurrentHashMap.newKeySet();
-    /** When a command was first seen in a group that this node leads. */
-    private final Map<Place, Long> seen = new HashMap<>();
-    private int looks;
+    private final ReplicaRegistry replicas;
+    private final MetadataStore metadata;
+    private final ClusterClient cluster;
+    /** When each open transaction was first seen, by group and id. */
+    private final Map<Integer, Map<Long, Long>> seenMillis = new ConcurrentHashMap<>();
+    private int rounds;
 
-    private record Place(int group, long id) {}
-
-    /** What a group has lent, and what has run there. */
-    private record Seen(SortedMap<Long, TransactionTable.Terms> lent, SortedMap<Long, Outcome> settled,
-            boolean allowed) {
-        static Seen of(TransactionTable transactions) {
-            return new Seen(transactions.borrowers(), new TreeMap<>(transactions.committed()), transactions.seen());
-        }
-
-        long timeoutNanos(long id) {
-            TransactionTable.Terms terms = lent.get(id);
-            return TimeUnit.MILLISECONDS.toNanos(terms == null ? RETURN_MILLIS : terms.timeoutMillis());
-        }
-
-        Set<Long> ids() {
-            Set<Long> ids = new HashSet<>(lent.keySet());
-            ids.addAll(settled.keySet());
-            return ids;
+    private record Open(SortedMap<Long, TransactionTable.Terms> prepared, SortedMap<Long, Outcome> committed,
+            boolean enabled) {
+        static Open of(ReplicaState state) {
+            TransactionTable table = state.transactions();
+            return new Open(table.preparedTerms(), new TreeMap<>(table.committed()), table.seen());
         }
     }
 
-    /** @param hosted the groups that have a replica here; they come and go */
-    public TransactionRecovery(List<HostedGroup> hosted, Groups groups) {
-        this.hosted = hosted;
-        this.groups = groups;
+    public TransactionRecovery(ReplicaRegistry replicas, MetadataStore metadata) {
+        this.replicas = replicas;
+        this.metadata = metadata;
+        this.cluster = metadata.cluster();
     }
 
-    /** Called some times a second. */
-    public void reconcile() {
-        // Where there is one group, something may be left from when there were more.
-        boolean several = groups.leaders().map().groups().size() > 1;
-        if (!several && ++looks % SELDOM != 0) {
-            return;
-        }
-        for (HostedGroup group : hosted) {
-            int id = group.spec().id();
-            if (group.raft().leadership().isLeader() && busy.add(id)) {
-                var _ = group.between(now -> Seen.of(now.transactions())).whenComplete((found, failure) -> {
-                    if (failure == null && several && !found.allowed && !group.raft().leadsAlone()) {
-                        // While all members answer: the first such command may come when one is down.
-                        var _ = groups.ask(id, words("BALSA", "SETTLED")).whenComplete((_, _) -> busy.remove(id));
-                    } else if (failure != null || found.ids().isEmpty() && !knows(id)) {
-                        busy.remove(id);
-                    } else {
-                        Thread.ofVirtual().name("balsa-loans-" + id).start(() -> end(id, found));
-                    }
-                });
-            }
-        }
+    @Override
+    public long intervalMillis() {
+        return ControllerLoop.TICK_MILLIS;
     }
 
-    private boolean knows(int group) {
-        synchronized (seen) {
-            return seen.keySet().stream().anyMatch(place -> place.group == group);
+    @Override
+    public List<Step> reconcile(long nowMillis) {
+        boolean several = cluster.leaders().map().groups().size() > 1;
+        if (!several && ++rounds % ROUNDS_BETWEEN_WITH_ONE_GROUP != 0) {
+            return List.of();
         }
+        return replicas.stream().filter(Replica::isLeader)
+                .map(replica -> new Step("transaction recovery in group " + replica.id(),
+                        () -> replica.between(Open::of)
+                        .thenCompose(open -> recover(replica, open, several, nowMillis))))
+                .toList();
     }
 
-    /** Those whose front has had its time. */
-    private Set<Long> old(int group, Seen found) {
-        Set<Long> there = found.ids();
-        long now = System.nanoTime();
-        Set<Long> old = new HashSet<>();
-        synchronized (seen) {
-            seen.keySet().removeIf(place -> place.group == group && !there.contains(place.id));
-            for (long id : there) {
-                if (now - seen.computeIfAbsent(new Place(group, id), _ -> now) > found.timeoutNanos(id)) {
-                    old.add(id);
+    private CompletableFuture<?> recover(Replica replica, Open open, boolean several, long nowMillis) {
+        int group = replica.id();
+        if (several && !open.enabled && !replica.raft().leadsAlone()) {
+            // Enables transactions while all members answer. The request is refused until an upgrade is finalized.
+            return cluster.send(group, InternalCommand.TXN_FORGET.words()).handle((_, _) -> true);
+        }
+        Set<Long> ids = new TreeSet<>(open.prepared.keySet());
+        ids.addAll(open.committed.keySet());
+        Map<Long, Long> seen = seenMillis.computeIfAbsent(group, _ -> new HashMap<>());
+        seen.keySet().retainAll(ids);
+        ids.removeIf(id -> {
+            TransactionTable.Terms terms = open.prepared.get(id);
+            long timeout = terms == null ? RELEASE_TIMEOUT_MILLIS : terms.timeoutMillis();
+            return nowMillis - seen.computeIfAbsent(id, _ -> nowMillis) <= timeout;
+        });
+        return ids.isEmpty() ? CompletableFuture.completedFuture(true) : cluster.scheduler().start(() -> {
+            for (long id : ids) {
+                if (open.prepared.get(id) instanceof TransactionTable.Terms terms) {
+                    resolve(group, id, terms.coordinatorGroup());
+                }
+                if (open.committed.get(id) instanceof Outcome outcome) {
+                    releaseParticipants(group, id, outcome);
                 }
             }
+        });
+    }
+
+    /** Asking for the outcome aborts a transaction that has not committed. */
+    private void resolve(int participant, long id, int coordinator) throws IOException, InterruptedException {
+        List<Change> changes = null;
+        if (!isRemoved(coordinator)
+                && cluster.call(coordinator,
+                        InternalCommand.TXN_OUTCOME.words(id)) instanceof RespReply.Array(var parts)
+                && parts.get(1) instanceof RespReply.Array(List<RespReply> words)) {
+            changes = Change.decode(words.stream().map(word -> ((RespReply.Bulk) word).bytes()).toList());
         }
-        return old;
+        cluster.call(participant, TransactionMessages.release(id, participant, changes == null ? List.of() : changes));
+        LOG.info("recovered orphaned transaction {}: participant={} coordinator={} outcome={}", id, participant,
+                coordinator, changes == null ? "aborted" : "committed");
     }
 
-    private void end(int group, Seen found) {
-        try {
-            for (long id : old(group, found)) {
-                TransactionTable.Terms terms = found.lent.get(id);
-                if (terms != null) {
-                    takeBack(group, id, terms.coordinatorGroup());
-                }
-                Outcome outcome = found.settled.get(id);
-                if (outcome != null) {
-                    giveBack(group, id, outcome);
-                }
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("group {}: what is on loan is looked after again: {}", group, e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            busy.remove(group);
-        }
+    /** A group is removed only after it has released all its participants. */
+    private boolean isRemoved(int group) throws IOException, InterruptedException {
+        return metadata.map(metadata.read()).group(group) == null;
     }
 
-    /** The lender asks what became of the command. */
-    private void takeBack(int participant, long id, int home) throws IOException, InterruptedException {
-        List<byte[]> words = words("BALSA", "RETURN", id);
-        if (!hasEnded(home)
-                && Groups.get(groups.ask(home, words("BALSA", "OUTCOME", id))) instanceof RespReply.Array(var parts)
-                && parts.get(1) instanceof RespReply.Array(List<RespReply> changes)) {
-            for (int i = 0; i < changes.size(); i += CHANGE_WORDS) {
-                if (new String(bytes(changes.get(i)), StandardCharsets.US_ASCII)
-                        .equals(Integer.toString(participant))) {
-                    changes.subList(i + 1, i + CHANGE_WORDS).forEach(word -> words.add(bytes(word)));
-                }
-            }
-        }
-        Groups.get(groups.ask(participant, words));
-        LOG.info("group {} has back what it had lent to a command in group {} whose client is gone", participant, home);
-    }
-
-    private static byte[] bytes(RespReply word) {
-        return word instanceof RespReply.Bulk(byte[] bytes) ? bytes : new byte[0];
-    }
-
-    /** A group ends only when all its lenders have back what it has changed. */
-    private boolean hasEnded(int home) throws IOException, InterruptedException {
-        return groups.newestMap(hosted).group(home) == null;
-    }
-
-    /** The home brings its lenders what they have lent. */
-    private void giveBack(int home, long id, Outcome outcome) throws IOException, InterruptedException {
+    private void releaseParticipants(int coordinator, long id, Outcome outcome)
+            throws IOException, InterruptedException {
         for (int participant : outcome.participants()) {
-            List<byte[]> words = words("BALSA", "RETURN", id);
-            for (Change change : outcome.changes()) {
-                if (change.participant() == participant) {
-                    words.addAll(words(change.database(), change.key(), change.deadlineMillis(), change.value()));
-                }
-            }
-            if (groups.leaders().map().group(participant) != null || !hasEnded(participant)) {
-                Groups.get(groups.ask(participant, words));
+            if (cluster.leaders().map().group(participant) != null || !isRemoved(participant)) {
+                cluster.call(participant, TransactionMessages.release(id, participant, outcome.changes()));
             }
         }
-        Groups.get(groups.ask(home, words("BALSA", "SETTLED", "UNHEARD", id)));
+        cluster.call(coordinator, InternalCommand.TXN_FORGET.words(TransactionMessages.KEEP_REPLY, id));
     }
 }

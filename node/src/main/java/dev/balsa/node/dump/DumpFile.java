@@ -3,8 +3,9 @@ package dev.balsa.node.dump;
 import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.files.WholeFile;
-import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.Pace;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.replica.SavedState;
 import dev.balsa.node.replica.SnapshotFiles;
 import dev.balsa.node.state.SlotStates;
@@ -42,7 +43,7 @@ public final class DumpFile {
     private final Path file;
     private final String address;
     private final Limits limits;
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final Executor background;
     private final SavedState saved = new SavedState();
     private @Nullable CompletableFuture<Void> running;
@@ -64,7 +65,7 @@ public final class DumpFile {
      * @param groups of this node; may still grow
      * @param background writes files
      */
-    public DumpFile(Path file, String address, Limits limits, List<HostedGroup> groups, Executor background) {
+    public DumpFile(Path file, String address, Limits limits, ReplicaRegistry groups, Executor background) {
         this.file = file;
         this.address = address;
         this.limits = limits;
@@ -120,11 +121,11 @@ public final class DumpFile {
     }
 
     /** A snapshot whose view is taken from now on. */
-    private static CompletableFuture<Void> fresh(HostedGroup group) {
+    private static CompletableFuture<Void> fresh(Replica group) {
         boolean taken = group.saved().isUnderWay();
         // Composed: if it cannot even begin, the future has failed.
         CompletableFuture<Void> snapshot = CompletableFuture.<Void>completedFuture(null).thenCompose(_ -> group.save());
-        return taken ? snapshot.handle((_, _) -> group).thenCompose(HostedGroup::save) : snapshot;
+        return taken ? snapshot.handle((_, _) -> group).thenCompose(Replica::save) : snapshot;
     }
 
     private void ended(CompletableFuture<Void> done, @Nullable Throwable failure) {
@@ -189,14 +190,14 @@ public final class DumpFile {
         try (FileChannel into = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE)) {
             long bytes = 0;
-            for (HostedGroup group : groups) {
-                Path directory = file.resolveSibling(group.slots().name());
+            for (Replica group : groups) {
+                Path directory = file.resolveSibling(group.backend().name());
                 List<Path> all = SavedSnapshot.list(directory);
                 if (all.isEmpty()) {
                     throw new IOException("there is no snapshot in " + directory);
                 }
                 Path snapshot = all.getFirst().resolve(SnapshotFiles.FILE);
-                snapshots.put(group.spec().id(), FileChannel.open(snapshot, StandardOpenOption.READ));
+                snapshots.put(group.id(), FileChannel.open(snapshot, StandardOpenOption.READ));
                 bytes += Files.size(snapshot);
             }
             checkFreeSpace(draft, bytes);

@@ -3,13 +3,14 @@ package dev.balsa.node.export;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Rewrite;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
@@ -100,7 +101,8 @@ public final class Effects implements ChangeRecorder {
                 runOne(command, call);
             } else if (command.runsScript() || Transaction.isOne(command.spec())) {
                 runWhole(command, call);
-            } else if (CommitRequest.isOne(command.spec().name()) || command.spec().name().equals("balsa|return")) {
+            } else if (CommitRequest.isOne(command.spec().name())
+                    || InternalCommand.TXN_RELEASE.is(command.spec().name())) {
                 runCrossGroup(command, call);
             } else {
                 // Marks of watched keys and the like are state that no other server has.
@@ -114,7 +116,7 @@ public final class Effects implements ChangeRecorder {
     @SuppressWarnings("ReferenceEquality") // Rows of one table.
     private boolean isOrdinary(Command command) {
         if (command != ordinary) {
-            if (command.runsScript() || command.spec().name().startsWith("balsa|") || !out.accepts(command)) {
+            if (command.runsScript() || InternalCommand.isInternal(command.spec().name()) || !out.accepts(command)) {
                 return false;
             }
             ordinary = command;

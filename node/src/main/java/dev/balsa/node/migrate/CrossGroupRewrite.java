@@ -1,6 +1,5 @@
 package dev.balsa.node.migrate;
 
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Database;
@@ -9,6 +8,7 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.config.UserError;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

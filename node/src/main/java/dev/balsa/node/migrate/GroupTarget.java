@@ -4,8 +4,9 @@ import static dev.balsa.node.migrate.MigrationTarget.word;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,12 +83,8 @@ final class GroupTarget implements AutoCloseable {
     }
 
     private List<MigrationTarget.Position> follow(String... words) throws IOException {
-        String[] all = new String[words.length + 3];
-        all[0] = "BALSA";
-        all[1] = "FOLLOW";
-        all[2] = key;
-        System.arraycopy(words, 0, all, 3, words.length);
-        List<RespReply> parts = ((RespReply.Array) ask(all)).items();
+        List<RespReply> parts = ((RespReply.Array) ask(InternalCommand.FOLLOW.array(word(key), List.of(words))))
+                .items();
         List<MigrationTarget.Position> streams = new ArrayList<>();
         for (int i = 0; i < parts.size(); i += 3) {
             streams.add(new MigrationTarget.Position(((RespReply.Bulk) parts.get(i)).text(),
@@ -98,15 +95,7 @@ final class GroupTarget implements AutoCloseable {
 
     /** Has it take changes, soon: the next ones need not wait for that. */
     void apply(String id, long from, List<byte[]> changes) throws IOException {
-        byte[][] words = new byte[changes.size() + 5][];
-        words[0] = word("BALSA");
-        words[1] = word("APPLY");
-        words[2] = word(key);
-        words[3] = word(id);
-        words[4] = word(Long.toString(from));
-        for (int i = 0; i < changes.size(); i++) {
-            words[i + 5] = changes.get(i);
-        }
+        byte[][] words = InternalCommand.APPLY.array(word(key), id, from, changes);
         if (unanswered.size() == IN_FLIGHT_MAX) {
             until(this::readReply);
         }
@@ -137,7 +126,7 @@ final class GroupTarget implements AutoCloseable {
 
     /** A value as the source's commands see it, and its deadline. */
     byte[][] value(int database, byte[] name) throws IOException {
-        RespReply reply = ask(word("BALSA"), word("FOLLOW"), name, word("VALUE"), word(Integer.toString(database)));
+        RespReply reply = ask(InternalCommand.FOLLOW.array(name, "VALUE", database));
         List<RespReply> parts = ((RespReply.Array) reply).items();
         return parts.get(0) instanceof RespReply.Bulk(byte[] payload)
                 ? new byte[][] {payload, word(Long.toString(((RespReply.Int) parts.get(1)).value()))} : new byte[0][];

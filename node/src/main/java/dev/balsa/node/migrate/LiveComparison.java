@@ -4,7 +4,7 @@ import dev.balsa.node.aof.KeyDigest;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

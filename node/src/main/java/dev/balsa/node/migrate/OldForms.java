@@ -1,7 +1,7 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proto.resp.RequestBytes;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;

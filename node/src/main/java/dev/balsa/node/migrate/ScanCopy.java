@@ -2,9 +2,9 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package dev.balsa.node.migrate;
 
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;

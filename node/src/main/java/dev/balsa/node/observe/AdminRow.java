@@ -1,5 +1,7 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.proto.internal.InternalCommand;
+
 /**
  * Who answers an administration command, whose row says everything else. Immutable.
  *
@@ -12,5 +14,9 @@ public record AdminRow(String name, Body body) {
     @FunctionalInterface
     public interface Body {
         void run(AdminCall call);
+    }
+
+    public AdminRow(InternalCommand command, Body body) {
+        this(command.fullName(), body);
     }
 }

@@ -3,6 +3,7 @@ package dev.balsa.node.observe;
 import dev.balsa.node.cluster.ClusterCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.server.CommandCommands;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.http.MetricsSource;
 import io.netty.channel.EventLoop;
@@ -55,7 +56,7 @@ public final class Administration implements AutoCloseable {
                         new DebugCommands(node, expire, stats).table(),
                         new BalsaCommands(node, settings).table(),
                         historyRecorder.table(),
-                        List.of(new AdminRow("balsa|keys", new KeysCommand(node)::run)),
+                        List.of(new AdminRow(InternalCommand.KEYS, new KeysCommand(node)::run)),
                         new BackupCommands(node).table(),
                         more,
                         ClusterRows.of(new ClusterCommands(node))),

@@ -2,6 +2,7 @@ package dev.balsa.node.observe;
 
 import dev.balsa.node.backup.Backup;
 import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
@@ -10,7 +11,8 @@ record BackupCommands(NodeState node) {
     private static final long BACKUPS_DEFAULT = 20;
 
     List<AdminRow> table() {
-        return List.of(new AdminRow("balsa|backup", this::begin), new AdminRow("balsa|backups", this::list));
+        return List.of(new AdminRow(InternalCommand.BACKUP, this::begin),
+                new AdminRow(InternalCommand.BACKUPS, this::list));
     }
 
     // BALSA BACKUP

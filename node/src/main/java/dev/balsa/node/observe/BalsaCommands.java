@@ -5,6 +5,7 @@ import dev.balsa.node.cluster.LeaderUpdates;
 import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.config.Settings;
@@ -24,14 +25,14 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     List<AdminRow> table() {
         return List.of(
-                new AdminRow("balsa|map", this::map),
-                new AdminRow("balsa|status", this::status),
-                new AdminRow("balsa|leads",
+                new AdminRow(InternalCommand.MAP, this::map),
+                new AdminRow(InternalCommand.STATUS, this::status),
+                new AdminRow(InternalCommand.LEADERS,
                         call -> LeaderUpdates.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
-                new AdminRow("balsa|level", this::level),
-                new AdminRow("balsa|digest", this::digest),
-                new AdminRow("balsa|users", this::users),
-                new AdminRow("balsa|help", BalsaCommands::help));
+                new AdminRow(InternalCommand.LEVEL, this::level),
+                new AdminRow(InternalCommand.DIGEST, this::digest),
+                new AdminRow(InternalCommand.USERS, this::users),
+                new AdminRow(InternalCommand.HELP, BalsaCommands::help));
     }
 
     // BALSA MAP [NOW]: as clients are told, or with the slots where they are by now.
@@ -198,7 +199,7 @@ record BalsaCommands(NodeState node, Settings settings) {
 
     private static void help(AdminCall call) {
         call.help(
-                "BALSA",
+                InternalCommand.CONTAINER,
                 "AT <node | *> <command> [<arg> ...]",
                 "    Return what a node, named by id or address, or each says of itself.",
                 "BACKUP",

@@ -1,5 +1,6 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.task.BackgroundFailures;
 import java.util.List;
@@ -47,8 +48,9 @@ final class HistoryRecorder implements AutoCloseable {
     }
 
     List<AdminRow> table() {
-        return List.of(new AdminRow("balsa|events", this::events), new AdminRow("balsa|history", this::history),
-                new AdminRow("balsa|slow", this::slow));
+        return List.of(new AdminRow(InternalCommand.EVENTS, this::events),
+                new AdminRow(InternalCommand.HISTORY, this::history),
+                new AdminRow(InternalCommand.SLOW, this::slow));
     }
 
     // BALSA SLOW [count]

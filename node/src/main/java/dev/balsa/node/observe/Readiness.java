@@ -1,6 +1,8 @@
 package dev.balsa.node.observe;
 
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.Args;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -22,7 +24,7 @@ public final class Readiness {
     /** Less than this is on its way at any time under load. */
     private static final long BEHIND_MAX = 1_000;
     private static final int ANSWER_MILLIS = 1_000;
-    private static final Args STATUS = Args.of("BALSA", "STATUS");
+    private static final Args STATUS = InternalCommand.STATUS.args();
 
     private final NodeState node;
     private final Members members;
@@ -106,7 +108,7 @@ public final class Readiness {
 
     private static Map<Integer, Long> committed(byte[] status) {
         Map<Integer, Long> committed = new HashMap<>();
-        StatusReply.of(status).list("groups")
+        NodeReport.of(status).list("groups")
                 .forEach(group -> committed.put((int) group.number("id"), group.number("committed-index")));
         return committed;
     }

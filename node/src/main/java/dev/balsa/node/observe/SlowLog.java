@@ -1,7 +1,8 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.RequestBytes;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.frontend.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -100,8 +101,8 @@ public final class SlowLog {
 
     /** What a front sends ahead of a script for a user who may not everything: {@code BALSA AS user rights}. */
     private static int first(Args args) {
-        boolean along = args.count() > RIGHTS_WORDS && args.is(0, "BALSA")
-                && (args.is(1, "AS") || args.is(1, "ASREAD"));
+        boolean along = args.count() > RIGHTS_WORDS && (InternalCommand.AS_USER.is(args)
+                || InternalCommand.AS_USER_READ.is(args));
         return along ? RIGHTS_WORDS : 0;
     }
 

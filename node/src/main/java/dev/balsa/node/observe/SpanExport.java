@@ -1,5 +1,6 @@
 package dev.balsa.node.observe;
 
+import dev.balsa.node.client.Json;
 import dev.balsa.node.replica.GroupTimes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -84,22 +85,24 @@ final class SpanExport {
     }
 
     String json(List<SlowRequests.Entry> batch) {
-        StringBuilder spans = new StringBuilder();
+        List<Object> spans = new ArrayList<>();
         batch.forEach(entry -> request(spans, entry));
-        return "{\"resourceSpans\":[{\"resource\":{\"attributes\":[" + text("service.name", "balsa") + ","
-                + text("service.version", Versions.BALSA) + "," + text("service.instance.id", nodeId)
-                + "]},\"scopeSpans\":[{\"scope\":{\"name\":\"balsa\"},\"spans\":[" + spans + "]}]}]}";
+        List<Object> service = List.of(text("service.name", "balsa"), text("service.version", Versions.BALSA),
+                text("service.instance.id", nodeId));
+        return Json.line(Json.object("resourceSpans",
+                List.of(Json.object("resource", Json.object("attributes", service),
+                "scopeSpans", List.of(Json.object("scope", Json.object("name", "balsa"), "spans", spans))))));
     }
 
-    private static void request(StringBuilder spans, SlowRequests.Entry entry) {
+    private static void request(List<Object> spans, SlowRequests.Entry entry) {
         String trace = id(16);
         String request = id(8);
         long from = entry.millis * 1_000_000;
         String name = new String(entry.arguments.getFirst(), StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT)
                 .replaceAll("[^A-Z0-9._-]", "_");
         String client = entry.client == null ? "" : entry.client.address().replaceAll("[^\\w.:\\[\\]-]", "_");
-        String attributes = text("db.system.name", "redis") + "," + text("db.operation.name", name) + ","
-                + text("network.peer.address", client.replaceAll(":\\d+$", ""));
+        List<Object> attributes = List.of(text("db.system.name", "redis"), text("db.operation.name", name),
+                text("network.peer.address", client.replaceAll(":\\d+$", "")));
         span(spans, trace, request, "", name, 2, from, entry.nanos(), attributes);
         GroupTimes.Steps steps = entry.steps;
         long at = step(spans, trace, request, "queue", from, steps.queue());
@@ -112,26 +115,23 @@ final class SpanExport {
     }
 
     /** Returns when it ended. */
-    private static long step(StringBuilder spans, String trace, String parent, String name, long from, long nanos) {
+    private static long step(List<Object> spans, String trace, String parent, String name, long from, long nanos) {
         if (nanos > 0) {
-            span(spans, trace, id(8), parent, name, 1, from, nanos, "");
+            span(spans, trace, id(8), parent, name, 1, from, nanos, List.of());
         }
         return from + Math.max(0, nanos);
     }
 
     /** @param kind 1 = within the process, 2 = of a server */
-    private static void span(StringBuilder spans, String trace, String id, String parent, String name, int kind,
-            long from, long nanos, String attributes) {
-        spans.append(spans.isEmpty() ? "" : ",").append("{\"traceId\":\"").append(trace).append("\",\"spanId\":\"")
-                .append(id).append("\",\"parentSpanId\":\"").append(parent).append("\",\"name\":\"").append(name)
-                .append("\",\"kind\":").append(kind).append(",\"startTimeUnixNano\":\"").append(from)
-                .append("\",\"endTimeUnixNano\":\"").append(from + nanos).append("\",\"attributes\":[")
-                .append(attributes).append("]}");
+    private static void span(List<Object> spans, String trace, String id, String parent, String name, int kind,
+            long from, long nanos, List<Object> attributes) {
+        spans.add(Json.object("traceId", trace, "spanId", id, "parentSpanId", parent, "name", name, "kind", kind,
+                "startTimeUnixNano", Long.toString(from), "endTimeUnixNano", Long.toString(from + nanos),
+                "attributes", attributes));
     }
 
-    /** @param value without anything that JSON would have to escape */
-    private static String text(String key, String value) {
-        return "{\"key\":\"" + key + "\",\"value\":{\"stringValue\":\"" + value + "\"}}";
+    private static Object text(String key, String value) {
+        return Json.object("key", key, "value", Json.object("stringValue", value));
     }
 
     private static String id(int bytes) {

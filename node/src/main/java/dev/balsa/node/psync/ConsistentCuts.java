@@ -2,6 +2,7 @@ package dev.balsa.node.psync;
 
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -153,8 +154,8 @@ public final class ConsistentCuts {
 
     /** Where each group stands, by its leader. */
     private List<WriteHold.Position> positions(long holdMillis, boolean settlementsOnly) {
-        Args question = settlementsOnly ? Args.of("BALSA", "HOLD", "" + holdMillis, "SETTLEMENTS")
-                : Args.of("BALSA", "HOLD", "" + holdMillis);
+        Args question = settlementsOnly ? InternalCommand.PAUSE_WRITES.args(holdMillis, "SETTLEMENTS")
+                : InternalCommand.PAUSE_WRITES.args(holdMillis);
         List<CompletableFuture<List<WriteHold.Position>>> answers = new ArrayList<>();
         Set<String> asked = new LinkedHashSet<>();
         for (GroupEffects group : effects) {

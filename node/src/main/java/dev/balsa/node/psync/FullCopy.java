@@ -4,8 +4,8 @@ import dev.balsa.node.engine.rdb.AuxFields;
 import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
-import dev.balsa.node.replica.HostedGroup;
 import dev.balsa.node.replica.Pace;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.SourcePosition;
 import io.netty.buffer.ByteBuf;
@@ -54,10 +54,10 @@ final class FullCopy {
      *
      * @param changes what the stream has up to the next moment
      */
-    static FullCopy write(List<HostedGroup.View> views, byte[] changes, Place place, List<StreamReader> readers)
+    static FullCopy write(List<Replica.View> views, byte[] changes, Place place, List<StreamReader> readers)
             throws IOException {
-        long bytes = views.stream().mapToLong(HostedGroup.View::usedBytes).sum() * (views.size() > 1 ? 2 : 1);
-        ArrayDeque<HostedGroup.View> left = new ArrayDeque<>(views);
+        long bytes = views.stream().mapToLong(Replica.View::usedBytes).sum() * (views.size() > 1 ? 2 : 1);
+        ArrayDeque<Replica.View> left = new ArrayDeque<>(views);
         SequencedMap<String, byte[]> sources = sources(views);
         List<FileChannel> files = new ArrayList<>();
         try {
@@ -65,11 +65,12 @@ final class FullCopy {
                 throw new IOException("there is no room for a copy beside disk-reserve-bytes");
             }
             while (!left.isEmpty()) {
-                try (HostedGroup.View view = left.remove()) {
+                try (Replica.View view = left.remove()) {
                     FileChannel file = open(place);
                     files.add(file);
                     RdbWriter.write(view.state().data(), file, RdbSaveOptions
-                            .plain(System.currentTimeMillis() / 1000, view.usedBytes()).withFields(AuxFields.of(sources))
+                            .plain(System.currentTimeMillis() / 1000, view.usedBytes())
+                            .withFields(AuxFields.of(sources))
                             .withDialect(readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost)))
                             .withProgress(new Pace(file, place.bytesPerSecondMax())));
                     file.position(0);
@@ -88,12 +89,12 @@ final class FullCopy {
             for (FileChannel file : files) {
                 file.close();
             }
-            left.forEach(HostedGroup.View::close);
+            left.forEach(Replica.View::close);
         }
     }
 
     /** Where the groups stand in what they follow, if they do: whoever has a copy of the source, too, can compare. */
-    private static SequencedMap<String, byte[]> sources(List<HostedGroup.View> views) {
+    private static SequencedMap<String, byte[]> sources(List<Replica.View> views) {
         String all = views.stream().filter(view -> view.state().section(SourcePosition.FIELD).length > 0)
                 .map(view -> view.group() + " "
                         + new String(view.state().section(SourcePosition.FIELD), StandardCharsets.US_ASCII))

@@ -3,12 +3,13 @@ package dev.balsa.node.psync;
 import dev.balsa.node.aof.SlotsArrived;
 import dev.balsa.node.aof.SlotsEmptied;
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.export.EffectOutput;
 import dev.balsa.node.export.Effects;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.ApplyListeners;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.metadata.SharedMap;
@@ -28,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings what a group's entries do into the stream. Owned by the group's loop. */
-final class GroupEffects extends EffectOutput implements ApplyListener {
+final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEffects.class);
 
     private static final long PAYLOAD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
-    private final HostedGroup group;
+    private final Replica group;
     private final ApplyListeners applyListeners;
     private final ReplicationBacklog stream;
     private final BooleanSupplier onlyGroup;
@@ -55,16 +56,16 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
      * @param onlyGroup whether there is no other group on this node
      * @param first whether this one tells of what all groups have, functions
      */
-    GroupEffects(HostedGroup group, ReplicationBacklog stream, BooleanSupplier onlyGroup, boolean first) {
+    GroupEffects(Replica group, ReplicationBacklog stream, BooleanSupplier onlyGroup, boolean first) {
         this.group = group;
-        this.applyListeners = group.slots().applyListeners();
+        this.applyListeners = group.listeners();
         this.stream = stream;
         this.onlyGroup = onlyGroup;
         this.first = first;
     }
 
     /** A view of the group; what it writes from there on is held. Fails if it cannot be now. Any thread. */
-    CompletableFuture<HostedGroup.View> view() {
+    CompletableFuture<Replica.View> view() {
         return group.view(() -> {
             attach();
             stream.hold(this);
@@ -73,9 +74,9 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** Follows a group that was added. It needs no copy if it has never had slots. Any thread. */
     void joinStream() {
-        group.slots().loop().execute(() -> {
+        group.loop().execute(() -> {
             attach();
-            SlotStates states = group.slots().state().slots();
+            SlotStates states = group.state().slots();
             if (hasSlots || states.lastFenced() > 0) {
                 stream.restart("a group with data was added to this node");
             }
@@ -84,13 +85,13 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     private void attach() {
         noteFence();
-        stream.begin(this, group.slots().runner().appliedIndex());
+        stream.begin(this, group.appliedIndex());
         applyListeners.add(this);
     }
 
     /** Starts from the group's current state, whose migrations are over as far as the stream is concerned. */
     private void noteFence() {
-        SlotStates states = group.slots().state().slots();
+        SlotStates states = group.state().slots();
         noteSlots(states);
         send(new OwnershipTransfer(id(), states.lastFenced(), Map.of()));
         forgetDatabase();
@@ -111,17 +112,17 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** Whether a command without keys affects the whole data set. */
     private boolean isAlone() {
-        return onlyGroup.getAsBoolean() && group.slots().state().slots().holdsAll();
+        return onlyGroup.getAsBoolean() && group.state().slots().holdsAll();
     }
 
     /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
     CompletableFuture<Long> catchUp() {
-        return group.newestMap().thenApplyAsync(map -> {
+        return group.newest(state -> state.cluster().map()).thenApplyAsync(map -> {
             newestMap = map;
-            long last = group.slots().runner().appliedIndex();
+            long last = group.appliedIndex();
             stream.assignIndex(this, last);
             return last;
-        }, group.slots().loop());
+        }, group.loop());
     }
 
     /** Returns the groups in this group's copy of the cluster map at the last {@link #catchUp}. */
@@ -132,12 +133,12 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
     }
 
     int id() {
-        return group.spec().id();
+        return group.id();
     }
 
     /** Nobody needs it any more. Any thread. */
     void end() {
-        group.slots().loop().execute(() -> applyListeners.remove(this));
+        group.loop().execute(() -> applyListeners.remove(this));
     }
 
     @Override
@@ -196,7 +197,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
     }
 
     private List<SlotRange> slots() {
-        SlotStates now = group.slots().state().slots();
+        SlotStates now = group.state().slots();
         return now.version() == 0 ? group.spec().slots() : ClusterMap.ranges(now.held());
     }
 
@@ -216,7 +217,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
 
     /** The target may serve such a key already, and may have extended its TTL: see {@link SlotsArrived}. */
     private boolean isLeaving(byte[] key) {
-        return group.slots().state().slots().isLeaving(Slots.slot(key, 0, key.length));
+        return group.state().slots().isLeaving(Slots.slot(key, 0, key.length));
     }
 
     @Override
@@ -261,7 +262,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener {
             stream.restart("a command was run of which it cannot be told");
         }
         // Its own index is known when the next one ends.
-        stream.append(this, text, group.slots().runner().appliedIndex(), part);
+        stream.append(this, text, group.appliedIndex(), part);
         // A reader that starts behind an entry must know the database.
         if (text.length() > 0 && (!isAlone() || stream.isStoodBy())) {
             forgetDatabase();

@@ -5,9 +5,11 @@ import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.observe.AdminCall;
 import dev.balsa.node.observe.AdminRow;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.config.Settings;
@@ -41,7 +43,7 @@ public final class PsyncServer {
     private static final long TIMEOUT_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final List<HostedGroup> groups;
+    private final ReplicaRegistry groups;
     private final Supplier<Frontend> frontend;
     private final WriteHold hold;
     private final ConsistentCuts cuts;
@@ -63,16 +65,17 @@ public final class PsyncServer {
     private volatile String dialect = "auto";
 
     /**
-     * @param groups of this node; may still grow until the first connection comes
+     * @param groups of this node
      * @param others who leads the groups, and how they are asked
      */
-    public PsyncServer(List<HostedGroup> groups, NodeConfig config, Settings settings, Supplier<Frontend> frontend,
+    public PsyncServer(ReplicaRegistry groups, NodeConfig config, Settings settings, Supplier<Frontend> frontend,
             ConsistentCuts.Others others) {
         this.groups = groups;
         this.frontend = frontend;
         this.others = others;
         hold = new WriteHold(groups);
         cuts = new ConsistentCuts(stream, effects, hold, others);
+        groups.listen(new ReplicaRegistry.Listener(this::groupAdded, this::groupRemoved));
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         settings.onChange("repl-backlog-size", value -> {
             stream.keep(Long.parseLong(value));
@@ -122,10 +125,10 @@ public final class PsyncServer {
     }
 
     /** Adds a new group to the stream. */
-    public void groupAdded(HostedGroup group) {
+    private void groupAdded(Replica group) {
         synchronized (cuts) {
             synchronized (this) {
-                if (!effects.isEmpty() && effects.stream().noneMatch(known -> known.id() == group.spec().id())) {
+                if (!effects.isEmpty() && effects.stream().noneMatch(known -> known.id() == group.id())) {
                     GroupEffects added = effectsOf(group);
                     effects.add(added);
                     if (writes) {
@@ -137,10 +140,10 @@ public final class PsyncServer {
     }
 
     /** Removes a group. The stream continues if the group had given away all its slots. */
-    public void groupRemoved(HostedGroup group) {
+    private void groupRemoved(Replica group) {
         synchronized (cuts) {
             synchronized (this) {
-                for (GroupEffects gone : effects.stream().filter(one -> one.id() == group.spec().id()).toList()) {
+                for (GroupEffects gone : effects.stream().filter(one -> one.id() == group.id()).toList()) {
                     effects.remove(gone);
                     gone.end();
                     if (!gone.isFinished()) {
@@ -151,7 +154,7 @@ public final class PsyncServer {
         }
     }
 
-    private GroupEffects effectsOf(HostedGroup group) {
+    private GroupEffects effectsOf(Replica group) {
         return new GroupEffects(group, stream, () -> groups.size() == 1, effects.isEmpty());
     }
 
@@ -244,7 +247,7 @@ public final class PsyncServer {
                 new AdminRow("psync", call -> follow(call, true)),
                 new AdminRow("sync", call -> follow(call, false)),
                 new AdminRow("replconf", this::greet),
-                new AdminRow("balsa|hold", hold::hold));
+                new AdminRow(InternalCommand.PAUSE_WRITES, hold::hold));
     }
 
     // REPLCONF option value [option value ...]
@@ -376,7 +379,7 @@ public final class PsyncServer {
             return null;
         }
         if (effects.isEmpty()) {
-            for (HostedGroup group : groups) {
+            for (Replica group : groups) {
                 effects.add(effectsOf(group));
             }
         }
@@ -403,7 +406,7 @@ public final class PsyncServer {
 
     /** False if it cannot be now. */
     private boolean serve(List<StreamReader> those) throws IOException {
-        List<HostedGroup.View> views = views(those);
+        List<Replica.View> views = views(those);
         if (views == null) {
             return false;
         }
@@ -426,7 +429,7 @@ public final class PsyncServer {
             }
         }
         if (copied.isEmpty()) {
-            views.forEach(HostedGroup.View::close);
+            views.forEach(Replica.View::close);
             return true;
         }
         FullCopy copy = FullCopy.write(views, changes, place, copied);
@@ -435,15 +438,15 @@ public final class PsyncServer {
     }
 
     /** A view of each group, all at one place of the stream; null: it cannot be now. */
-    private @Nullable List<HostedGroup.View> views(List<StreamReader> those) {
+    private @Nullable List<Replica.View> views(List<StreamReader> those) {
         synchronized (cuts) {
             return viewsOf(those);
         }
     }
 
-    private @Nullable List<HostedGroup.View> viewsOf(List<StreamReader> those) {
+    private @Nullable List<Replica.View> viewsOf(List<StreamReader> those) {
         int generation = stream.generation();
-        List<HostedGroup.View> views = new ArrayList<>();
+        List<Replica.View> views = new ArrayList<>();
         boolean good = false;
         try {
             TreeMap<Integer, byte[]> slots = new TreeMap<>();
@@ -458,7 +461,7 @@ public final class PsyncServer {
         }
         if (!good) {
             stream.release();
-            views.forEach(HostedGroup.View::close);
+            views.forEach(Replica.View::close);
             return null;
         }
         return views;

@@ -1,7 +1,8 @@
 package dev.balsa.node.psync;
 
 import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
@@ -22,11 +23,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WriteHold {
     private static final long MILLIS_MAX = 1_000;
 
-    private final List<HostedGroup> groups;
-    private final Set<HostedGroup> held = ConcurrentHashMap.newKeySet();
+    private final ReplicaRegistry groups;
+    private final Set<Replica> held = ConcurrentHashMap.newKeySet();
     private final AtomicLong number = new AtomicLong();
 
-    WriteHold(List<HostedGroup> groups) {
+    WriteHold(ReplicaRegistry groups) {
         this.groups = groups;
     }
 
@@ -86,20 +87,20 @@ final class WriteHold {
         long mine = number.incrementAndGet();
         boolean pauses = millis > 0 && !settlementsOnly;
         List<CompletableFuture<Position>> stands = new ArrayList<>();
-        for (HostedGroup group : groups) {
-            if (!group.raft().leadership().isLeader()) {
+        for (Replica group : groups) {
+            if (!group.isLeader()) {
                 continue;
             }
             CompletableFuture<Void> quiet = CompletableFuture.completedFuture(null);
             if (pauses) {
                 held.add(group);
-                settlementsWait(group, true);
+                group.pauseCommits(true);
                 quiet = group.pauseWrites().orTimeout(millis, TimeUnit.MILLISECONDS);
             } else if (settlementsOnly && held.contains(group)) {
                 group.resumeWrites();
             }
             stands.add(quiet.thenCompose(_ -> newest(group)).thenCompose(index -> group.between(now ->
-                    new Position(group.spec().id(), index, now.transactions().borrowers().keySet(),
+                    new Position(group.id(), index, now.transactions().preparedTerms().keySet(),
                             Set.copyOf(now.transactions().committed().keySet())))));
         }
         CompletableFuture<List<Position>> all = CompletableFuture.allOf(stands.toArray(CompletableFuture[]::new))
@@ -113,20 +114,16 @@ final class WriteHold {
 
     /** Unless a later hold has begun. Also of groups that another node leads by now. */
     private void end(long ofHold) {
-        for (HostedGroup group : List.copyOf(held)) {
+        for (Replica group : List.copyOf(held)) {
             if (number.get() == ofHold && held.remove(group)) {
-                settlementsWait(group, false);
+                group.pauseCommits(false);
                 group.resumeWrites();
             }
         }
     }
 
-    private static void settlementsWait(HostedGroup group, boolean wanted) {
-        group.slots().loop().execute(() -> group.slots().held().settlementsWait(wanted));
-    }
-
     /** What is committed by now: everything that anybody was told. */
-    private static CompletableFuture<Long> newest(HostedGroup group) {
+    private static CompletableFuture<Long> newest(Replica group) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         group.raft().readIndex(new RaftGroup.ReadDone() {
             @Override

@@ -1,73 +1,87 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.engine.KeyChanges;
+import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.state.ReplicaState;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Lets several follow what becomes of one group's data. Owned by the group's loop. */
-public final class ApplyListeners {
-    private final EntryRunner runner;
-    private final List<ApplyListener> all = new ArrayList<>();
+/** The {@link ApplyListener}s of a replica. They change on the group's loop, between two entries. */
+public final class ApplyListeners implements ApplyListener {
+    private final Consumer<@Nullable ChangeRecorder> installRecorder;
+    /** Replaced on each change, so that a listener may remove itself during a call. */
+    private List<ApplyListener> all = List.of();
+    private KeyEventSink events = KeyEventSink.NONE;
+    private KeyChanges.@Nullable Listener keys;
 
-    ApplyListeners(EntryRunner runner) {
-        this.runner = runner;
+    ApplyListeners(Consumer<@Nullable ChangeRecorder> installRecorder) {
+        this.installRecorder = installRecorder;
     }
 
-    /** Nothing happens if it follows already. Between two entries. */
-    public void add(ApplyListener one) {
-        if (!all.contains(one)) {
-            all.add(one);
-            install();
+    /** Adds a listener unless it is attached already. */
+    public void add(ApplyListener listener) {
+        install(Stream.concat(all.stream(), Stream.of(listener)).distinct().toList());
+    }
+
+    public void remove(ApplyListener listener) {
+        install(all.stream().filter(other -> !other.equals(listener)).toList());
+    }
+
+    private void install(List<ApplyListener> listeners) {
+        events = only(listeners, KeyEventSink.class).orElse(KeyEventSink.NONE);
+        keys = only(listeners, KeyChanges.Listener.class).orElse(null);
+        installRecorder.accept(those(listeners, ChangeRecorder.class).reduce(ApplyListeners::nest).orElse(null));
+        all = listeners;
+    }
+
+    private static <T> Stream<T> those(List<ApplyListener> listeners, Class<T> hook) {
+        return listeners.stream().filter(hook::isInstance).map(hook::cast);
+    }
+
+    private static <T> Optional<T> only(List<ApplyListener> listeners, Class<T> hook) {
+        return those(listeners, hook).reduce((_, _) -> {
+            throw new IllegalStateException("a replica supports one " + hook.getName());
+        });
+    }
+
+    private static ChangeRecorder nest(ChangeRecorder outer, ChangeRecorder inner) {
+        return (command, call) -> outer.run(new Command(command.spec(), command.word(),
+                nested -> inner.run(command, nested), command.subcommands(), command.refusal(), command.events(),
+                command.export(), command.runsScript(), command.requires()), call);
+    }
+
+    KeyEventSink events() {
+        return events;
+    }
+
+    KeyChanges.@Nullable Listener keys() {
+        return keys;
+    }
+
+    @Override
+    public void removed(int database, byte[] key) {
+        all.forEach(listener -> listener.removed(database, key));
+    }
+
+    @Override
+    public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
+        all.forEach(listener -> listener.fieldsExpired(database, key, fields));
+    }
+
+    @Override
+    public void entryEnds(ReplicaState state) {
+        for (ApplyListener listener : all) {
+            listener.entryEnds(state);
         }
     }
 
-    public void remove(ApplyListener one) {
-        if (all.remove(one)) {
-            install();
-        }
-    }
-
-    private void install() {
-        ApplyListener now = all.isEmpty() ? null : all.getFirst();
-        for (int i = 1; now != null && i < all.size(); i++) {
-            now = new Both(now, all.get(i));
-        }
-        runner.applyListener(now);
-    }
-
-    /** Each has the other run the command. */
-    private record Both(ApplyListener first, ApplyListener second) implements ApplyListener {
-        @Override
-        public void run(Command command, Call call) {
-            first.run(new Command(command.spec(), command.word(), inner -> second.run(command, inner),
-                    command.subcommands(), command.refusal(), command.events(), command.export(),
-                    command.runsScript(), command.requires()), call);
-        }
-
-        @Override
-        public void removed(int database, byte[] key) {
-            first.removed(database, key);
-            second.removed(database, key);
-        }
-
-        @Override
-        public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
-            first.fieldsExpired(database, key, fields);
-            second.fieldsExpired(database, key, fields);
-        }
-
-        @Override
-        public void entryEnds(ReplicaState state) {
-            first.entryEnds(state);
-            second.entryEnds(state);
-        }
-
-        @Override
-        public void replaced() {
-            first.replaced();
-            second.replaced();
-        }
+    @Override
+    public void replaced() {
+        all.forEach(ApplyListener::replaced);
     }
 }

@@ -8,11 +8,11 @@ import dev.balsa.node.command.call.ReadyKeys;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.KeyChanges;
-import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
@@ -59,14 +59,12 @@ public final class EntryRunner {
     private long appliedIndex;
     /** The writes that were applied to earlier states. */
     private long earlierWrites;
-    private final Removals removals = new Removals();
-    private @Nullable ApplyListener applyListener;
-    private KeyChanges.@Nullable Listener follower;
+    private final ApplyListeners listeners;
+    private final Removals removals;
     /** When the command in execution began, or the last one ended. */
     private long startNanos;
     private long hits;
     private long misses;
-    private KeyEventSink events = KeyEventSink.NONE;
     private boolean answers;
 
     /** For a group that has all slots. */
@@ -86,6 +84,8 @@ public final class EntryRunner {
         this.reach = reach;
         reach.slots(state.slots());
         this.scripting = new Scripting(Commands.TABLE, reach);
+        this.listeners = new ApplyListeners(scripting::recorder);
+        this.removals = new Removals(listeners);
         this.call = new Call(state, args, reply, scripting);
         this.applier = new EntryApplier(call, scripting, 0, waitingRequests);
         this.readyForReads = new ReadyKeys(state, state.readers(), waitingReads, scripting);
@@ -93,12 +93,6 @@ public final class EntryRunner {
         this.nanos = nanos;
         keyspace.listener(removals);
         startNanos = nanos.getAsLong();
-    }
-
-    /** Who hears what happens to keys. */
-    void events(KeyEventSink sink) {
-        events = sink;
-        removals.events(sink);
     }
 
     void watch(ScriptWatch scripts) {
@@ -110,8 +104,8 @@ public final class EntryRunner {
         boolean led = answers;
         answers = value;
         removals.answers(value);
-        if ((led || value) && events.changesWanted()) {
-            events.leaderChanged();
+        if ((led || value) && listeners.events().changesWanted()) {
+            listeners.events().leaderChanged();
         }
     }
 
@@ -122,26 +116,18 @@ public final class EntryRunner {
      * @param tracked whether those who keep copies of values are to hear of them
      */
     private void note(boolean named, boolean tracked) {
-        if (named || tracked || follower != null) {
-            keyspace.changes(new KeyChanges(events, named, tracked, follower));
+        if (named || tracked || listeners.keys() != null) {
+            keyspace.changes(new KeyChanges(listeners.events(), named, tracked, listeners.keys()));
         }
-    }
-
-    /** Who follows from now on what becomes of the data; null: nobody. Between two entries. */
-    void applyListener(@Nullable ApplyListener by) {
-        applyListener = by;
-        removals.applyListener(by);
-        scripting.recorder(by);
-    }
-
-    /** Who hears which keys entries change; null: nobody. Hears that all have when the state is replaced. */
-    public void follower(KeyChanges.@Nullable Listener by) {
-        follower = by;
     }
 
     /** How many functions there are. */
     long functions() {
         return scripting.functionCount(state.scripts());
+    }
+
+    public ApplyListeners listeners() {
+        return listeners;
     }
 
     public ReplicaState state() {
@@ -208,12 +194,7 @@ public final class EntryRunner {
         keyspace.listener(removals);
         reach.slots(restored.slots());
         restored.slots().publish();
-        if (follower != null) {
-            follower.allChanged();
-        }
-        if (applyListener != null) {
-            applyListener.replaced();
-        }
+        listeners.replaced();
     }
 
     /** Advances the log time to a committed entry. {@link #apply(long, Batch)} follows. */
@@ -224,7 +205,7 @@ public final class EntryRunner {
     /** Applies the entry taken up, for the requests that wait for its replies, on the leader that proposed it. */
     void apply(long index, Batch batch) {
         boolean tracked = tracked();
-        note(events.wanted(), tracked);
+        note(listeners.events().wanted(), tracked);
         reply.limit(READ_MAX_BYTES);
         starts(0);
         leaderSink.apply(batch);
@@ -247,17 +228,15 @@ public final class EntryRunner {
 
     /** Whether those who keep copies of values are to hear of changes from this replica. */
     private boolean tracked() {
-        return answers && events.changesWanted();
+        return answers && listeners.events().changesWanted();
     }
 
     private void endOfEntry(boolean tracked) {
         keyspace.changes(null);
-        if (applyListener != null) {
-            applyListener.entryEnds(state);
-        }
+        listeners.entryEnds(state);
         if (tracked) {
             // Ahead of the replies, which leave at the end of the turn.
-            events.send();
+            listeners.events().send();
         }
     }
 
@@ -267,7 +246,7 @@ public final class EntryRunner {
         if (noted != null && noted.publish(request == null ? 0 : request.origin())
                 && request != null && !request.loop().inEventLoop()) {
             // Another loop may send the reply before this turn ends.
-            events.send();
+            listeners.events().send();
         }
     }
 
@@ -300,7 +279,7 @@ public final class EntryRunner {
         if (!EntryApplier.isScriptWrite(spec)) {
             return false;
         }
-        int at = words.is(0, "BALSA") && words.is(1, "AS") ? 4 : 0;
+        int at = InternalCommand.AS_USER.is(words) ? 4 : 0;
         return words.count() > at + 1 && words.is(at, "FCALL")
                 && scripting.onlyReads(state.scripts(), words.text(at + 1));
     }
@@ -327,8 +306,8 @@ public final class EntryRunner {
         reply.protocol(request.protocol()).limit(READ_MAX_BYTES);
         Call on = with(readArgs);
         reach.answers(request, false);
-        on.touches(!request.leavesNoTrace());
-        note(answers && events.missesWanted(), false);
+        on.touches(!request.isNoTouch());
+        note(answers && listeners.events().missesWanted(), false);
         long found = on.found();
         long missed = on.missed();
         executeRead(request, on, seed);
@@ -545,7 +524,7 @@ public final class EntryRunner {
         private void prepare(Request request, boolean logged) {
             reply.protocol(request.protocol());
             reach.answers(request, logged);
-            call.touches(!request.leavesNoTrace());
+            call.touches(!request.isNoTouch());
         }
 
         @Override

@@ -4,14 +4,14 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.apply.EntryApplier;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
-import io.netty.channel.EventLoop;
-import java.nio.charset.StandardCharsets;
+import dev.balsa.proxy.backend.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a group's memory at its limit as a cache does. The leader chooses the keys, because only it knows how they were
@@ -24,32 +24,25 @@ final class Eviction {
     /** A write may run ahead of the removals that make room for it by this much. */
     private static final long OVERSHOOT_MAX_BYTES = 64 << 20;
 
-    private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(Args.of(word("BALSA"), word("EVICT"))))
+    private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(InternalCommand.EVICT.args()))
             .spec();
 
     private final EvictionPool pool;
-    private final EventLoop loop;
+    private final GroupContext group;
     private final GroupEnvironment environment;
-    private final Owner owner;
+    private final ProposalQueue proposals;
     private EvictionSettings settings = EvictionSettings.DEFAULT;
     private long leavingBytes;
 
-    /** What the group does for it. */
-    interface Owner {
-        Keyspace keyspace();
-
-        /** Whether this replica may write into the log now, and nothing else runs. */
-        boolean mayEvict();
-
-        /** Puts a command of the group's own into the log. */
-        void write(Request request, Args args);
+    Eviction(GroupContext group, ProposalQueue proposals) {
+        this.group = group;
+        this.environment = group.environment;
+        this.proposals = proposals;
+        pool = new EvictionPool(group.seeds::next);
     }
 
-    Eviction(SeedSequence seeds, EventLoop loop, GroupEnvironment environment, Owner owner) {
-        pool = new EvictionPool(seeds::next);
-        this.loop = loop;
-        this.environment = environment;
-        this.owner = owner;
+    private boolean mayEvict() {
+        return proposals.mayPropose() && !group.scripts.isRunning();
     }
 
     /** How keys are chosen from now on. */
@@ -58,7 +51,7 @@ final class Eviction {
             pool.clear();
         }
         this.settings = settings;
-        owner.keyspace().accessPolicy(
+        group.runner.keyspace().accessPolicy(
                 settings.policy().access(), settings.lfuLogFactor(), settings.lfuDecayMinutes());
     }
 
@@ -77,11 +70,22 @@ final class Eviction {
         if (over <= 0 || over <= leavingBytes) {
             return true;
         }
-        Order order = order(owner.keyspace(), over);
-        if (order != null) {
-            owner.write(order, order.args());
+        List<EvictionPool.Victim> victims = choose(group.runner.keyspace(), over);
+        if (victims.isEmpty()) {
+            return false;
         }
-        return order != null;
+        Args command = InternalCommand.EVICT.args(
+                victims.stream().map(victim -> List.of(victim.name().database, victim.name().key)).toList());
+        proposals.add(new InternalRequest(SPEC, group.loop, response -> {
+            for (EvictionPool.Victim victim : victims) {
+                pool.gone(victim);
+                leavingBytes -= victim.bytes();
+            }
+            if (response instanceof Response.Reply) {
+                evictMore();
+            }
+        }), command);
+        return true;
     }
 
     /** The request, or, of a script that finds memory full, one that keeps it from what needs more. */
@@ -91,26 +95,26 @@ final class Eviction {
 
     /** Without a write to go ahead of: one has just filled memory, the limit was lowered, or much is left to evict. */
     void evictMore() {
-        if (owner.mayEvict()) {
+        if (mayEvict()) {
             evict(environment.overMemoryBytes());
         }
     }
 
     /** Whether a write that needs memory would be refused. From any thread; elsewhere than on the loop a guess. */
     boolean isFull() {
-        if (loop.inEventLoop()) {
-            return owner.mayEvict() && !tryEvict();
+        if (group.loop.inEventLoop()) {
+            return mayEvict() && !tryEvict();
         }
         return !environment.eviction().policy().evicts() && environment.overMemoryBytes() > 0;
     }
 
     /** Whether a read must come behind a removal: who keeps copies hears that one is void before the next reply. */
     boolean isAwaited(Request read) {
-        return leavingBytes > 0 && read.keepsCopies();
+        return leavingBytes > 0 && read.tracksKeys();
     }
 
-    /** The removal of keys of about that many bytes more than those on their way; null if no key may go. */
-    private @Nullable Order order(Keyspace keyspace, long overBytes) {
+    /** Chooses keys until the evictions in flight free so many bytes. */
+    private List<EvictionPool.Victim> choose(Keyspace keyspace, long overBytes) {
         List<EvictionPool.Victim> victims = new ArrayList<>();
         while (settings.policy().evicts() && overBytes > leavingBytes && victims.size() < KEYS_MAX) {
             EvictionPool.Victim victim = pool.next(keyspace, settings.policy(), settings.samples());
@@ -120,62 +124,6 @@ final class Eviction {
             victims.add(victim);
             leavingBytes += victim.bytes();
         }
-        return victims.isEmpty() ? null : new Order(victims);
-    }
-
-    /** A removal on its way through the log, which nobody but the books waits for. */
-    final class Order implements Request {
-        private final List<EvictionPool.Victim> victims;
-
-        private Order(List<EvictionPool.Victim> victims) {
-            this.victims = victims;
-        }
-
-        /** The command. */
-        Args args() {
-            List<byte[]> words = new ArrayList<>(List.of(word("BALSA"), word("EVICT")));
-            for (EvictionPool.Victim victim : victims) {
-                words.add(word(Integer.toString(victim.name().database)));
-                words.add(victim.name().key);
-            }
-            return Args.of(words.toArray(new byte[0][]));
-        }
-
-        private void over() {
-            for (EvictionPool.Victim victim : victims) {
-                pool.gone(victim);
-                leavingBytes -= victim.bytes();
-            }
-        }
-
-        @Override
-        public CommandSpec spec() {
-            return SPEC;
-        }
-
-        @Override
-        public EventLoop loop() {
-            return loop;
-        }
-
-        @Override
-        public void reply(byte[] bytes, int offset, int length) {
-            over();
-            evictMore(); // There may be more to remove.
-        }
-
-        @Override
-        public void notExecuted(Refusal refusal, Args args) {
-            over();
-        }
-
-        @Override
-        public void outcomeUnknown(String reason) {
-            over();
-        }
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        return victims;
     }
 }

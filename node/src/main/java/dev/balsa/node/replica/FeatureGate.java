@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
@@ -146,7 +147,7 @@ final class FeatureGate {
                     ? "ERR '" + spec.name() + "' needs cluster level 3: run 'balsa cluster level 3'"
                     : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
             case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
-            case TRANSACTIONS -> leads ? unsupported(log, feature, "NOLOAN") : "";
+            case TRANSACTIONS -> leads ? unsupported(log, feature, ErrorCode.NO_TRANSACTIONS.line()) : "";
             case SESSIONS -> leads ? unsupported(log, feature, "ERR") : "";
             default -> {
                 ask(log);

@@ -1,7 +1,7 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.value.EncodingLimits;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +41,14 @@ public interface GroupEnvironment extends ScriptSettings {
         return "";
     }
 
-    /** Who hears what happens to keys. */
-    default KeyEventSink keyEvents() {
-        return KeyEventSink.NONE;
+    /** Returns the listeners that every replica of the node has from its start. */
+    default List<ApplyListener> listeners() {
+        return List.of();
+    }
+
+    /** Returns a monotonic clock. */
+    default long nanos() {
+        return System.nanoTime();
     }
 
     /** What this node's configuration says of settings that all replicas share. */

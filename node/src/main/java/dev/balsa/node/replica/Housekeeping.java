@@ -1,33 +1,59 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
-import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * Removes what is dead and gives back what was freed, in slices between the turns of the group's loop, which owns it.
+ * Expires keys and reclaims memory, in slices between the turns of the group's loop, which owns the instance.
  */
 final class Housekeeping {
     /** Keys and blobs freed in one slice: well under a millisecond. */
     private static final int SLICE = 512;
 
-    private final EventLoop loop;
+    private final GroupContext group;
     private final EntryRunner runner;
-    private final HousekeepingTimer pulse;
-    private final BooleanSupplier paused;
+    private final ProposalQueue proposals;
+    private final Eviction eviction;
+    private final HousekeepingTimer timer;
     private final Runnable work = this::work;
+    private Runnable onChange = () -> {};
     private boolean scheduled;
     private Expiry expiry = Expiry.AT_ONCE;
     private boolean met;
     private boolean closed;
 
-    /** @param paused whether there is to be none now; a later call of {@link #schedule} follows */
-    Housekeeping(EventLoop loop, EntryRunner runner, HousekeepingTimer pulse, BooleanSupplier paused) {
-        this.paused = paused;
-        this.loop = loop;
-        this.runner = runner;
-        this.pulse = pulse;
+    Housekeeping(GroupContext group, ProposalQueue proposals, Eviction eviction) {
+        this.group = group;
+        this.runner = group.runner;
+        this.proposals = proposals;
+        this.eviction = eviction;
+        this.timer = new HousekeepingTimer(group.loop, () -> group.scripts.isRunning() ? 0 : onTimer());
+    }
+
+    /** Sets what runs on the loop, at most ten times a second, after the statistics may have changed. */
+    void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    void changed() {
+        timer.changed();
+    }
+
+    /** Returns the milliseconds until the next key expires. */
+    private long onTimer() {
+        tickIfDue();
+        eviction.evictMore();
+        onChange.run();
+        long next = group.leads() && isActive() ? runner.keyspace().nextExpiryMillis() : HousekeepingTimer.NEVER;
+        return next == HousekeepingTimer.NEVER ? next : Math.max(0, next - group.clock.nowMillis());
+    }
+
+    /** Advances the log time if a key has expired by the clock. */
+    void tickIfDue() {
+        if (group.leads() && isActive() && runner.keyspace().nextExpiryMillis() <= group.clock.nowMillis()) {
+            proposals.tick();
+        }
+        schedule(false);
     }
 
     /** Whether dead keys are removed without being touched: not while a server is followed that deletes them. */
@@ -36,6 +62,7 @@ final class Housekeeping {
     }
 
     void expiry(Expiry when) {
+        timer.changed();
         expiry = when;
         schedule(false);
     }
@@ -58,14 +85,14 @@ final class Housekeeping {
             scheduled = true;
             // Not execute: a task that puts itself in again keeps the loop from its sockets, in Netty for up to a
             // second.
-            var _ = loop.schedule(work, 0, TimeUnit.NANOSECONDS);
+            var _ = group.loop.schedule(work, 0, TimeUnit.NANOSECONDS);
         }
     }
 
     private void work() {
         scheduled = false;
-        if (!closed && !paused.getAsBoolean()) {
-            pulse.changed();
+        if (!closed && !group.scripts.isRunning()) {
+            timer.changed();
             runner.keyspace().time(runner.logMillis(), runner.logMillis());
             if (mayRemove()) {
                 runner.keyspace().removeDue(SLICE); // Others that are dead may go with the one that was met.
@@ -77,5 +104,6 @@ final class Housekeeping {
 
     void close() {
         closed = true;
+        timer.close();
     }
 }

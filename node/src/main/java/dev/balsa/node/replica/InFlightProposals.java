@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,24 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The entries that this replica has proposed and not yet applied. Owned by the group's loop. */
 final class InFlightProposals {
-    private static final int LOOK_MILLIS = 20;
+    private static final int POLL_MILLIS = 20;
 
     private final EventLoop loop;
     private final Executor applied;
     private final LongSupplier nanos;
-    private final Owner owner;
+    private final BiConsumer<List<ReadRound>, RaftFailure> onAbandoned;
+    private final BiConsumer<Entry, RaftFailure> onFailed;
     private final ArrayDeque<Entry> inFlight = new ArrayDeque<>();
     /** Those whose outcome the log has called unknown. */
     private final ArrayDeque<Entry> undecided = new ArrayDeque<>();
-
-    /** What the group does for it. */
-    interface Owner {
-        /** The log has given an entry up: it answers none of these reads. */
-        void landed(List<ReadRound> readsBefore, RaftFailure failure);
-
-        /** Its requests are to be told. */
-        void failed(Entry flight, RaftFailure failure);
-    }
 
     /** An entry on its way, and who waits for it. */
     final class Entry implements Proposal {
@@ -74,22 +67,27 @@ final class InFlightProposals {
 
         @Override
         public void failed(RaftFailure failure) {
-            applied.execute(() -> land(this, failure));
+            applied.execute(() -> abandon(this, failure));
         }
     }
 
-    /** @param applied runs a task behind all entries that were committed before */
-    InFlightProposals(EventLoop loop, Executor applied, LongSupplier nanos, Owner owner) {
-        this.loop = loop;
-        this.applied = applied;
-        this.nanos = nanos;
-        this.owner = owner;
+    /**
+     * @param onAbandoned called when the log has given up an entry, which then answers none of these reads
+     * @param onFailed called when the requests of an entry must be failed
+     */
+    InFlightProposals(GroupContext group, BiConsumer<List<ReadRound>, RaftFailure> onAbandoned,
+            BiConsumer<Entry, RaftFailure> onFailed) {
+        this.loop = group.loop;
+        this.applied = group.applied;
+        this.nanos = group.runner::nanos;
+        this.onAbandoned = onAbandoned;
+        this.onFailed = onFailed;
     }
 
     void propose(RaftGroup log, Batch batch, ByteBuffer data, long millis, List<ReadRound> readsBefore) {
-        Entry flight = new Entry(log, batch, data, millis, readsBefore);
-        inFlight.add(flight);
-        log.propose(data.duplicate(), flight);
+        Entry entry = new Entry(log, batch, data, millis, readsBefore);
+        inFlight.add(entry);
+        log.propose(data.duplicate(), entry);
     }
 
     int size() {
@@ -104,11 +102,11 @@ final class InFlightProposals {
         return inFlight.peekFirst();
     }
 
-    /** Takes the flight of a committed entry out; null: nobody here waits for it. */
+    /** Takes the entry of a committed entry out; null: nobody here waits for it. */
     @Nullable Entry take(ByteBuffer data, @Nullable Proposal proposal) {
-        if (proposal instanceof Entry flight) {
-            inFlight.remove(flight);
-            return flight;
+        if (proposal instanceof Entry entry) {
+            inFlight.remove(entry);
+            return entry;
         }
         Entry found = take(undecided, data);
         return found == null ? take(inFlight, data) : found;
@@ -116,10 +114,10 @@ final class InFlightProposals {
 
     private static @Nullable Entry take(ArrayDeque<Entry> from, ByteBuffer data) {
         for (Iterator<Entry> each = from.iterator(); each.hasNext(); ) {
-            Entry flight = each.next();
-            if (flight.data.equals(data)) {
+            Entry entry = each.next();
+            if (entry.data.equals(data)) {
                 each.remove();
-                return flight;
+                return entry;
             }
         }
         return null;
@@ -127,58 +125,58 @@ final class InFlightProposals {
 
     /** Entries are not seen one by one: a snapshot has taken their place, or the group has ended. */
     void loseSight() {
-        inFlight.forEach(flight -> flight.outOfSight = true);
+        inFlight.forEach(entry -> entry.outOfSight = true);
         List.copyOf(undecided).forEach(this::giveUp);
     }
 
-    private void land(Entry flight, RaftFailure failure) {
-        if (!inFlight.remove(flight)) {
+    private void abandon(Entry entry, RaftFailure failure) {
+        if (!inFlight.remove(entry)) {
             return;
         }
-        boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !flight.outOfSight;
-        long timeout = mayLearn ? flight.batch.outcomeTimeoutMillis() : 0;
-        owner.landed(flight.readsBefore, failure);
-        flight.readsBefore = List.of();
+        boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !entry.outOfSight;
+        long timeout = mayLearn ? entry.batch.outcomeTimeoutMillis() : 0;
+        onAbandoned.accept(entry.readsBefore, failure);
+        entry.readsBefore = List.of();
         if (timeout == 0) {
-            owner.failed(flight, failure);
+            onFailed.accept(entry, failure);
         } else {
-            flight.untilNanos = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(timeout);
-            undecided.add(flight);
-            inspect(flight);
+            entry.untilNanos = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(timeout);
+            undecided.add(entry);
+            inspect(entry);
         }
     }
 
-    private void inspect(Entry flight) {
-        if (!undecided.contains(flight) || nanos.getAsLong() - flight.untilNanos > 0) {
-            giveUp(flight);
+    private void inspect(Entry entry) {
+        if (!undecided.contains(entry) || nanos.getAsLong() - entry.untilNanos > 0) {
+            giveUp(entry);
             return;
         }
-        Leadership now = flight.log.leadership();
-        flight.deposed |= !now.isLeader();
-        if (flight.deposed && now.term() > flight.term && !flight.asking) {
-            flight.asking = true;
-            flight.log.readIndex(new RaftGroup.ReadDone() {
+        Leadership now = entry.log.leadership();
+        entry.deposed |= !now.isLeader();
+        if (entry.deposed && now.term() > entry.term && !entry.asking) {
+            entry.asking = true;
+            entry.log.readIndex(new RaftGroup.ReadDone() {
                 @Override
                 public void ready(long index) {
-                    applied.execute(() -> decide(flight, new RaftFailure.NotLeader(flight.log.leadership().leader())));
+                    applied.execute(() -> decide(entry, new RaftFailure.NotLeader(entry.log.leadership().leader())));
                 }
 
                 @Override
                 public void failed(RaftFailure failure) {
-                    applied.execute(() -> flight.asking = false);
+                    applied.execute(() -> entry.asking = false);
                 }
             });
         }
-        var _ = loop.schedule(() -> inspect(flight), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(() -> inspect(entry), POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void giveUp(Entry flight) {
-        decide(flight, new RaftFailure.OutcomeUnknown("this node leads no longer, and no other has said"));
+    private void giveUp(Entry entry) {
+        decide(entry, new RaftFailure.OutcomeUnknown("this node leads no longer, and no other has said"));
     }
 
-    private void decide(Entry flight, RaftFailure failure) {
-        if (undecided.remove(flight)) {
-            owner.failed(flight, failure);
+    private void decide(Entry entry, RaftFailure failure) {
+        if (undecided.remove(entry)) {
+            onFailed.accept(entry, failure);
         }
     }
 }

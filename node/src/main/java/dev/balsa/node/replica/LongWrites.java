@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.CommandParts;
 import dev.balsa.node.state.LongCommand;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -10,9 +11,7 @@ import dev.balsa.raft.MemberFormats;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,22 +37,6 @@ final class LongWrites {
     private static final long HELD_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** The group whose writes these are. */
-    interface Owner {
-        /** The log, while this replica may propose entries; else null. */
-        @Nullable RaftGroup openLog();
-
-        FeatureGate form();
-
-        /** All parts are applied: the word to run them goes the way of every write. {@link #ended} follows. */
-        void run(Write write);
-
-        /** Sends it as one entry after all. */
-        void write(Request request, Args args);
-
-        void refuse(Request request, Args args, RaftFailure why);
-    }
 
     /** One of them. */
     static final class Write {
@@ -91,12 +74,12 @@ final class LongWrites {
 
         @Override
         public void failed(RaftFailure failure) {
-            executor.execute(() -> {
+            group.applied.execute(() -> {
                 if (write == current) {
                     // Whatever became of the part, its command does not run.
                     finished(write);
-                    runner.state().longCommand().share(0, null);
-                    owner.refuse(write.request, write.args, failure);
+                    group.runner.state().longCommand().share(0, null);
+                    group.refusals.one(write.request, write.args, failure);
                     goOn();
                 }
             });
@@ -111,11 +94,9 @@ final class LongWrites {
         }
     }
 
-    private final Owner owner;
-    private final Executor executor;
-    private final EntryRunner runner;
-    private final LogClock clock;
-    private final SeedSequence seeds;
+    private final GroupContext group;
+    private final FeatureGate features;
+    private final ProposalQueue proposals;
     private final EntryWriter entry = new EntryWriter();
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
     private @Nullable Write current;
@@ -123,13 +104,10 @@ final class LongWrites {
     private boolean understood;
     private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
 
-    /** @param executor runs tasks on the group's loop, after what was applied before */
-    LongWrites(Owner owner, Executor executor, EntryRunner runner, LogClock clock, SeedSequence seeds) {
-        this.owner = owner;
-        this.executor = executor;
-        this.runner = runner;
-        this.clock = clock;
-        this.seeds = seeds;
+    LongWrites(GroupContext group, FeatureGate features, ProposalQueue proposals) {
+        this.group = group;
+        this.features = features;
+        this.proposals = proposals;
     }
 
     void add(Request request, Args args) {
@@ -139,11 +117,11 @@ final class LongWrites {
             return;
         }
         heldBytes += bytes;
-        waiting.add(new Write(request, args.keep(), seeds.next() >>> 1 | 1));
+        waiting.add(new Write(request, args.keep(), group.seeds.next() >>> 1 | 1));
         goOn();
     }
 
-    /** Whether an entry is on its way that {@link SlotGroup} does not know of. */
+    /** Whether an entry is on its way that {@link InFlightProposals} does not know of. */
     boolean inFlight() {
         Write write = current;
         return write != null && write.busy && !write.running;
@@ -151,13 +129,14 @@ final class LongWrites {
 
     /** Goes on if that is possible now. */
     void goOn() {
-        RaftGroup log = owner.openLog();
+        proposals.signalIfIdle(); // A part may have ended just now.
+        RaftGroup log = proposals.mayPropose() ? group.raft : null;
         for (Write write = next(); log != null && write != null; write = next()) {
             write.busy = true;
             if (write.sent == write.bytes()) {
                 write.running = true;
-                owner.run(write);
-            } else if (write.sent > 0 || owner.form().isSoleMember(log)) {
+                proposals.addLastPart(write);
+            } else if (write.sent > 0 || features.isSoleMember(log)) {
                 send(write, log);
             } else if (System.nanoTime() - askedNanos > BELIEVED_NANOS) {
                 ask(write, log);
@@ -178,7 +157,7 @@ final class LongWrites {
     }
 
     private void ask(Write write, RaftGroup log) {
-        var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
+        var _ = log.memberFormats().whenComplete((formats, failure) -> group.applied.execute(() -> {
             understood = failure == null && isUnderstood(formats);
             askedNanos = System.nanoTime();
             if (write == current) {
@@ -191,7 +170,7 @@ final class LongWrites {
     private boolean isUnderstood(MemberFormats formats) {
         // Who does not answer has read parts before, if there ever were any.
         return formats.lowest() >= Feature.LONG_COMMANDS.format()
-                && (formats.complete() || runner.state().longCommand().everUsed());
+                && (formats.complete() || group.runner.state().longCommand().everUsed());
     }
 
     private void begin(Write write, RaftGroup log) {
@@ -205,27 +184,22 @@ final class LongWrites {
                     + " an older version of Balsa, is at level 1 (balsa cluster level), or has not been heard since"
                     + " this node leads, " + OLD_MAX_BYTES + " are possible");
         } else {
-            owner.write(write.request, write.args);
+            proposals.add(write.request, write.args);
         }
     }
 
     private void send(Write write, RaftGroup log) {
         if (write.sent == 0) {
             var bytes = new LongCommand.Bytes(write.args.array(), write.args.start(), write.bytes());
-            runner.state().longCommand().share(write.id, bytes);
+            group.runner.state().longCommand().share(write.id, bytes);
         }
         int length = Math.min(PART_BYTES, write.bytes() - write.sent);
-        byte[][] words = {word("BALSA"), word("PART"), word(Long.toString(write.id)),
-            word(Integer.toString(write.bytes())), word(Integer.toString(write.sent))};
+        byte[][] words = InternalCommand.PART.array(write.id, write.bytes(), write.sent);
         entry.reset();
         entry.parts();
         entry.append(words, write.args.array(), write.args.start() + write.sent, length);
         write.sent += length;
-        log.propose(entry.finish(clock.nowMillis(), seeds.next()), new Part(write));
-    }
-
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        log.propose(entry.finish(group.clock.nowMillis(), group.seeds.next()), new Part(write));
     }
 
     /** It has run, or its last word has failed: its request has been told. */
@@ -240,13 +214,13 @@ final class LongWrites {
     void stop(RaftFailure why) {
         Write write = current;
         current = null;
-        runner.state().longCommand().share(0, null);
+        group.runner.state().longCommand().share(0, null);
         if (write != null && !write.running) {
-            owner.refuse(write.request, write.args, why);
+            group.refusals.one(write.request, write.args, why);
         }
         while (!waiting.isEmpty()) {
             Write next = waiting.remove();
-            owner.refuse(next.request, next.args, why);
+            group.refusals.one(next.request, next.args, why);
         }
         heldBytes = 0;
         askedNanos = System.nanoTime() - BELIEVED_NANOS;

@@ -7,42 +7,26 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The linearizable reads of a group: those that arrive while a ReadIndex round is out wait for the next one, and all
- * reads of a round share it. A read shares only a round that began after it arrived. Owned by the group's loop.
+ * Linearizable reads by ReadIndex (Raft thesis, section 6.4). Reads that arrive while a ReadIndex round is out wait for
+ * the next one, and all reads of a round share it. A read shares only a round that began after it arrived. Owned by the
+ * group's loop.
  *
  * <p>A round begins as soon as the one before is over and the loop's turn ends, with what there is. To wait for the
  * clients that were just answered makes larger rounds, saves CPU, and is slower: nothing happens meanwhile.
  */
 final class ReadRounds {
-    /** Where reads go that need the log's time to move on, and who tells refused ones. */
-    interface Owner {
-        boolean leads();
-
-        long clockMillis();
-
-        /** The read met a key that is due by the clock but not by the log. */
-        void readMetDueKey(Request request, Args args);
-
-        void refused(Batch reads, RaftFailure failure);
-
-        void refuseNotLeader(Request request, Args args);
-
-        /** The next round may start. */
-        void roundOver();
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);
 
-    private final Executor applied;
+    private final GroupContext group;
     private final EntryRunner runner;
     private final Batch.Pool batches;
-    private final SeedSequence seeds;
-    private final Owner owner;
+    private final BiConsumer<Request, Args> onExpiredKey;
+    private final Runnable onRoundEnd;
     private final Lookahead lookahead = new Lookahead();
     private Batch waiting;
     /** Arrived before an entry was proposed, not yet in a round. */
@@ -51,14 +35,46 @@ final class ReadRounds {
     private List<ReadRound> out = new ArrayList<>();
     private boolean roundOut;
 
-    /** @param applied runs things on the loop after all entries that were committed before */
-    ReadRounds(Executor applied, EntryRunner runner, Batch.Pool batches, SeedSequence seeds, Owner owner) {
-        this.applied = applied;
-        this.runner = runner;
-        this.batches = batches;
-        this.seeds = seeds;
-        this.owner = owner;
+    /**
+     * @param onExpiredKey takes a read that has met a key which has expired by the clock but not by the log
+     * @param onRoundEnd called when the next round may start
+     */
+    ReadRounds(GroupContext group, BiConsumer<Request, Args> onExpiredKey, Runnable onRoundEnd) {
+        this.group = group;
+        this.runner = group.runner;
+        this.batches = group.batches;
+        this.onExpiredKey = onExpiredKey;
+        this.onRoundEnd = onRoundEnd;
         this.waiting = batches.take();
+    }
+
+    /** Runs a read without a round, which only the sole member of a group may do. */
+    void runNow(Request request, Args args, long nowMillis) {
+        runner.beginReads(nowMillis);
+        answer(request, args, true);
+    }
+
+    /** Takes a batch of reads whose preceding writes have all been answered. */
+    void takeOver(Batch batch) {
+        Args args = new Args();
+        int at = 0;
+        for (int i = 0; i < batch.size(); i++) {
+            at = batch.readFrom(at, i, args);
+            if (group.log().leadsAlone()) {
+                runNow(batch.request(i), args, group.clock.nowMillis());
+            } else {
+                add(batch.request(i), args);
+            }
+        }
+        batches.giveBack(batch);
+    }
+
+    void refuse(ReadRound round, RaftFailure failure) {
+        if (!round.answered) {
+            round.answered = true;
+            group.refusals.all(round.reads, null, failure);
+            batches.giveBack(round.reads);
+        }
     }
 
     void add(Request request, Args args) {
@@ -91,12 +107,12 @@ final class ReadRounds {
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
-                applied.execute(() -> roundReady(round));
+                group.applied.execute(() -> roundReady(round));
             }
 
             @Override
             public void failed(RaftFailure failure) {
-                applied.execute(() -> roundFailed(round, failure));
+                group.applied.execute(() -> roundFailed(round, failure));
             }
         });
     }
@@ -140,8 +156,8 @@ final class ReadRounds {
     private void roundReady(List<ReadRound> round) {
         // A follower answers by log time alone: only the leader can move the log on when a key is due by the clock. So
         // who wants the leader's answer, and finds that it has stepped down meanwhile, asks the next one.
-        boolean leads = owner.leads();
-        runner.beginReads(leads ? owner.clockMillis() : runner.logMillis());
+        boolean leads = group.leads();
+        runner.beginReads(leads ? group.clock.nowMillis() : runner.logMillis());
         for (ReadRound part : round) {
             if (!part.answered) {
                 part.answered = true;
@@ -152,20 +168,14 @@ final class ReadRounds {
     }
 
     private void roundFailed(List<ReadRound> round, RaftFailure failure) {
-        for (ReadRound part : round) {
-            if (!part.answered) {
-                part.answered = true;
-                owner.refused(part.reads, failure);
-                batches.giveBack(part.reads);
-            }
-        }
+        round.forEach(part -> refuse(part, failure));
         roundOver();
     }
 
     private void roundOver() {
         roundOut = false;
         out = List.of();
-        owner.roundOver();
+        onRoundEnd.run();
     }
 
     /** @param all false = only those that a follower may serve */
@@ -201,9 +211,9 @@ final class ReadRounds {
 
     private void answer(Request request, Args args, boolean all) {
         if (!all && !request.followerMayServe()) {
-            owner.refuseNotLeader(request, args);
-        } else if (!runner.read(request, args, seeds.next())) {
-            owner.readMetDueKey(request, args);
+            group.refuseNotLeader(request, args);
+        } else if (!runner.read(request, args, group.seeds.next())) {
+            onExpiredKey.accept(request, args);
         }
     }
 

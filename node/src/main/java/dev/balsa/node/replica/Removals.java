@@ -1,38 +1,31 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.engine.KeyEventSink;
 import dev.balsa.node.engine.KeyspaceListener;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what no client's command did, and tells of it. Owned by the group's loop. */
+/** Counts and publishes expirations, evictions and internal errors. Owned by the group's loop. */
 public final class Removals implements KeyspaceListener {
     private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
 
     private final Set<String> failed = new HashSet<>();
-    private KeyEventSink events = KeyEventSink.NONE;
+    private final ApplyListeners listeners;
     private boolean answers;
-    private @Nullable ApplyListener applyListener;
     private long expiredKeys;
     private long evictedKeys;
     private long freedLater;
     private long failures;
 
-    void events(KeyEventSink sink) {
-        events = sink;
+    Removals(ApplyListeners listeners) {
+        this.listeners = listeners;
     }
 
-    /** Whether this replica tells the events. */
+    /** Sets whether this replica leads, and therefore publishes the events. */
     void answers(boolean value) {
         answers = value;
-    }
-
-    void applyListener(@Nullable ApplyListener by) {
-        applyListener = by;
     }
 
     @Override
@@ -40,7 +33,7 @@ public final class Removals implements KeyspaceListener {
         expiredKeys++;
         announce('x', "expired", database, key);
         invalidate(key);
-        notifyListeners(database, key);
+        listeners.removed(database, key);
     }
 
     @Override
@@ -48,40 +41,32 @@ public final class Removals implements KeyspaceListener {
         announce('h', "hexpired", database, key);
         announce('g', "del", database, key);
         invalidate(key);
-        notifyListeners(database, key);
+        listeners.removed(database, key);
     }
 
     @Override
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
         announce('h', "hexpired", database, key);
         invalidate(key);
-        if (applyListener != null) {
-            applyListener.fieldsExpired(database, key, fields);
-        }
+        listeners.fieldsExpired(database, key, fields);
     }
 
     @Override
     public void evicted(int database, byte[] key) {
         evictedKeys++;
         announce('e', "evicted", database, key);
-        notifyListeners(database, key);
+        listeners.removed(database, key);
     }
 
     private void announce(char type, String event, int database, byte[] key) {
-        if (answers && events.wanted()) {
-            events.event(type, event, database, key);
+        if (answers && listeners.events().wanted()) {
+            listeners.events().event(type, event, database, key);
         }
     }
 
     private void invalidate(byte[] key) {
-        if (answers && events.changesWanted()) {
-            events.changed(List.of(key), 0);
-        }
-    }
-
-    private void notifyListeners(int database, byte[] key) {
-        if (applyListener != null) {
-            applyListener.removed(database, key);
+        if (answers && listeners.events().changesWanted()) {
+            listeners.events().changed(List.of(key), 0);
         }
     }
 

@@ -8,7 +8,9 @@ import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
@@ -49,20 +51,14 @@ final class ScriptReach implements Scripting.Surroundings {
     /** Whether a command may run a script or a function, reading ones and those of a transaction, too. */
     static boolean mayTakeLong(CommandSpec spec) {
         return spec.has(CommandFlag.NOSCRIPT)
-                && (spec.has(CommandFlag.MOVABLEKEYS) || spec.name().equals("balsa|execread"));
+                && (spec.has(CommandFlag.MOVABLEKEYS) || InternalCommand.EXEC_READ.is(spec.name()));
     }
 
     /**
      * The command of a script as it goes into the log when there is no memory left: what it may write depends on it.
      */
     static Args withoutMemory(Args args) {
-        byte[][] words = new byte[args.count() + 2][];
-        words[0] = "BALSA".getBytes(StandardCharsets.US_ASCII);
-        words[1] = "FULL".getBytes(StandardCharsets.US_ASCII);
-        for (int i = 0; i < args.count(); i++) {
-            words[i + 2] = args.copy(i);
-        }
-        return Args.of(words);
+        return InternalCommand.WITHOUT_MEMORY.args(RequestBytes.words(args));
     }
 
     /** Who looks after scripts that run for long. */

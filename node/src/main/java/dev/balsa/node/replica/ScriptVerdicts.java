@@ -1,11 +1,11 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.lua.LimitExceeded;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,13 +35,12 @@ public final class ScriptVerdicts {
 
     /** An entry that says whether a script may write. */
     static ByteBuffer entry(long script, boolean mayWrite, long millis, long seed) {
-        return entry(millis, seed, word("BALSA"), word("VERDICT"), word(Long.toString(script)), word(mayWrite));
+        return entry(millis, seed, script, word(mayWrite));
     }
 
     /** An entry that says what a call of a script replies. */
     static ByteBuffer answer(long script, long call, byte[] reply, long millis, long seed) {
-        return entry(millis, seed, word("BALSA"), word("VERDICT"), word(Long.toString(script)), reply,
-                word(Long.toString(call)));
+        return entry(millis, seed, script, reply, call);
     }
 
     /** What says that a script may, or may not. */
@@ -53,15 +52,11 @@ public final class ScriptVerdicts {
         return Arrays.equals(word, GO);
     }
 
-    private static byte[] word(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    private static ByteBuffer entry(long millis, long seed, byte[]... words) {
+    private static ByteBuffer entry(long millis, long seed, Object... arguments) {
         EntryWriter entry = new EntryWriter();
         entry.reset();
         entry.verdict();
-        entry.append(Args.of(words), 0);
+        entry.append(InternalCommand.VERDICT.args(arguments), 0);
         return entry.finish(millis, seed);
     }
 

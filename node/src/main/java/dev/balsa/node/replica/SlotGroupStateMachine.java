@@ -221,7 +221,7 @@ public final class SlotGroupStateMachine implements StateMachine {
 
     @Override
     public int entryFormat() {
-        return group.form().own();
+        return group.features().own();
     }
 
     @Override

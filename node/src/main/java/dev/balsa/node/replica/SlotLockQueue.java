@@ -2,22 +2,23 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.CommandSlots;
-import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.state.TransactionTable;
-import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The lock wait queue of a leader. Commands on slots that a cross-group transaction has locked wait here before they
@@ -25,10 +26,9 @@ import org.jspecify.annotations.Nullable;
  * preserves the order of each client's commands. Owned by the group's loop.
  */
 public final class SlotLockQueue {
-    /** Why a request has to be tried again that has waited for keys on loan. */
-    public static final String LENT = "its keys are in use by a command over several groups";
+    /** The reason for refusing a request that has waited too long for a lock. */
+    public static final String LOCKED = "its keys are in use by a command over several groups";
 
-    private static final String LEND = "balsa|lend";
     private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long LOOK_MILLIS = 250;
 
@@ -37,18 +37,18 @@ public final class SlotLockQueue {
     private final long maxBytes;
     private final BiConsumer<Request, Args> owner;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    /** What is to be lent by entries that are not applied yet. */
-    private final List<PrepareRequest> underWay = new ArrayList<>();
-    /** Slots that those need who wait, or are to be lent. */
+    /** The prepares that are proposed but not applied. */
+    private final Map<Request, Needs> underWay = new IdentityHashMap<>();
+    /** The slots that queued commands and proposed prepares need. */
     private final BitSet taken = new BitSet();
     private boolean allTaken;
     private long bytes;
     private long changes;
     private boolean timed;
-    private boolean settlementsWait;
+    private boolean commitsWait;
 
     /**
-     * @param transactions what the group has lent
+     * @param transactions the locks of the group
      * @param maxBytes of the commands that wait
      * @param owner takes them when they need not wait any more
      */
@@ -67,7 +67,7 @@ public final class SlotLockQueue {
         private int[] slots = new int[4];
         private int count;
         private boolean all;
-        private boolean settles;
+        private boolean commits;
 
         @Override
         public void slot(int slot) {
@@ -93,29 +93,44 @@ public final class SlotLockQueue {
 
     /** Whether the request is none of the group's business yet: it comes again later. */
     public boolean tryIntercept(Request request, Args args) {
-        boolean lends = request.spec().name().equals(LEND) && !(request instanceof PrepareRequest);
-        if (!lends && !settlementsWait && transactions.get().isEmpty() && waiting.isEmpty() && underWay.isEmpty()) {
+        boolean prepares = InternalCommand.TXN_PREPARE.is(request.spec().name());
+        if (!prepares && !commitsWait && transactions.get().isEmpty() && waiting.isEmpty() && underWay.isEmpty()) {
+            return false;
+        }
+        if (underWay.containsKey(request)) {
             return false;
         }
         Needs needs = new Needs();
         CommandSlots.find(Commands.TABLE, args, needs);
-        needs.settles = CommitRequest.isOne(request.spec().name());
-        if (!(request instanceof PrepareRequest) && mustWait(needs)) {
+        needs.commits = CommitRequest.isOne(request.spec().name());
+        if (mustWait(needs)) {
             hold(request, args, needs);
             return true;
         }
-        if (lends) {
-            PrepareRequest lending = new PrepareRequest(request, needs);
-            underWay.add(lending);
-            take(needs);
-            owner.accept(lending, args);
+        if (prepares) {
+            prepare(request, args, needs);
         }
-        return lends;
+        return prepares;
+    }
+
+    /** Reserves the slots, so that no command that needs them enters the log behind the prepare. */
+    private void prepare(Request request, Args args, Needs needs) {
+        Request tracked = InternalRequest.intercepting(request, response -> {
+            underWay.values().remove(needs);
+            readmit();
+            if (!waiting.isEmpty()) {
+                loop.execute(this::goOn); // After the entry, when the state shows the locks.
+            }
+            response.sendTo(request);
+        });
+        underWay.put(tracked, needs);
+        take(needs);
+        owner.accept(tracked, args);
     }
 
     private boolean mustWait(Needs needs) {
         TransactionTable now = transactions.get();
-        if (needs.settles && settlementsWait) {
+        if (needs.commits && commitsWait) {
             return true;
         }
         if (needs.all) {
@@ -139,14 +154,14 @@ public final class SlotLockQueue {
     private void readmit() {
         allTaken = false;
         taken.clear();
-        underWay.forEach(one -> take(one.needs));
+        underWay.values().forEach(this::take);
         waiting.forEach(one -> take(one.needs));
     }
 
     private void hold(Request request, Args args, Needs needs) {
         int length = args.end() - args.start();
         if (bytes + length > maxBytes) {
-            request.notExecuted(new Refusal.Busy(LENT), args);
+            request.notExecuted(new Refusal.Busy(LOCKED), args);
             return;
         }
         bytes += length;
@@ -166,8 +181,8 @@ public final class SlotLockQueue {
     }
 
     /** Whether commands with keys of other groups wait: soon after, none is half done. */
-    public void settlementsWait(boolean wanted) {
-        settlementsWait = wanted;
+    public void commitsWait(boolean wanted) {
+        commitsWait = wanted;
         goOn();
     }
 
@@ -196,7 +211,7 @@ public final class SlotLockQueue {
             }
             bytes -= one.args.end() - one.args.start();
             if (late) {
-                one.request.notExecuted(new Refusal.Busy(LENT), one.args);
+                one.request.notExecuted(new Refusal.Busy(LOCKED), one.args);
             } else {
                 owner.accept(one.request, one.args);
             }
@@ -213,88 +228,5 @@ public final class SlotLockQueue {
         bytes = 0;
         readmit();
         all.forEach(one -> one.request.notExecuted(new Refusal.NotLeader(""), one.args));
-    }
-
-    /** A request to lend slots: from now on nothing that needs them may come behind it into the log. */
-    private final class PrepareRequest implements Request {
-        private final Request request;
-        private final Needs needs;
-
-        PrepareRequest(Request request, Needs needs) {
-            this.request = request;
-            this.needs = needs;
-        }
-
-        private void ends() {
-            underWay.remove(this);
-            readmit();
-            if (!waiting.isEmpty()) {
-                // Behind the entry, if it is one: by then the state says what is lent.
-                loop.execute(SlotLockQueue.this::goOn);
-            }
-        }
-
-        @Override
-        public void reply(byte[] reply, int offset, int length) {
-            ends();
-            request.reply(reply, offset, length);
-        }
-
-        @Override
-        public void notExecuted(Refusal refusal, Args args) {
-            ends();
-            request.notExecuted(refusal, args);
-        }
-
-        @Override
-        public void outcomeUnknown(String reason) {
-            ends();
-            request.outcomeUnknown(reason);
-        }
-
-        @Override
-        public CommandSpec spec() {
-            return request.spec();
-        }
-
-        @Override
-        public EventLoop loop() {
-            return request.loop();
-        }
-
-        @Override
-        public int database() {
-            return request.database();
-        }
-
-        @Override
-        public int protocol() {
-            return request.protocol();
-        }
-
-        @Override
-        public long clientId() {
-            return request.clientId();
-        }
-
-        @Override
-        public long sessionId() {
-            return request.sessionId();
-        }
-
-        @Override
-        public long number() {
-            return request.number();
-        }
-
-        @Override
-        public long startedNanos() {
-            return request.startedNanos();
-        }
-
-        @Override
-        public @Nullable Unblock unblocked() {
-            return request.unblocked();
-        }
     }
 }

@@ -3,13 +3,13 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import io.netty.channel.EventLoop;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,43 +21,26 @@ final class WaitingClients {
     private static final long BYTES_MAX = 256L << 20;
 
     private static final CommandSpec UNBLOCK =
-            Objects.requireNonNull(Commands.TABLE.find(Args.of("BALSA", "UNBLOCK"))).spec();
+            Objects.requireNonNull(Commands.TABLE.find(InternalCommand.UNBLOCK.args())).spec();
 
     private static final CommandSpec RECHECK =
-            Objects.requireNonNull(Commands.TABLE.find(Args.of("BALSA", "RECHECK"))).spec();
+            Objects.requireNonNull(Commands.TABLE.find(InternalCommand.RECHECK.args())).spec();
     private static final long RECHECK_RETRY_MILLIS = 1_000;
-
-    /** What the group does for it. */
-    interface Owner {
-        boolean leads();
-
-        long clockMillis();
-
-        /**
-         * Has an entry go through the log soon, so that log time moves; while one is on its way already, nothing
-         * happens.
-         */
-        void tick();
-
-        /** Puts a command of the group's own into the log. */
-        void write(Request request, Args args);
-    }
 
     private final EventLoop loop;
     private final EntryRunner runner;
-    private final Owner owner;
-    private final BooleanSupplier paused;
+    private final GroupContext group;
+    private final ProposalQueue proposals;
     private final Runnable ring = this::ring;
     private @Nullable Future<?> alarm;
     private long alarmAtNanos;
     private boolean closed;
 
-    /** @param paused whether an entry is in the middle of its execution */
-    WaitingClients(EventLoop loop, EntryRunner runner, Owner owner, BooleanSupplier paused) {
-        this.paused = paused;
-        this.loop = loop;
-        this.runner = runner;
-        this.owner = owner;
+    WaitingClients(GroupContext group, ProposalQueue proposals) {
+        this.group = group;
+        this.loop = group.loop;
+        this.runner = group.runner;
+        this.proposals = proposals;
     }
 
     /** The error line for a blocking command that cannot be taken, else empty. */
@@ -97,19 +80,19 @@ final class WaitingClients {
         Long id = runner.waitingRequests().id(request);
         if (id == null) {
             var _ = runner.endRead(request, end);
-        } else if (owner.leads()) {
+        } else if (group.leads()) {
             // Another leader's first entry ends it anyway.
-            owner.write(new Own(UNBLOCK, loop, request.database()),
-                    Args.of("BALSA", "UNBLOCK", id.toString(), end.name()));
+            proposals.add(new InternalRequest(UNBLOCK, loop, _ -> {}).database(request.database()),
+                    InternalCommand.UNBLOCK.args(id.toString(), end.name()));
         }
     }
 
     private void arm() {
         long millis = runner.endDueReads();
-        if (owner.leads()) {
+        if (group.leads()) {
             Waiters waiters = runner.state().waiters();
             long next = Math.min(waiters.nextDeadlineMillis(), waiters.recheckMillis());
-            millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - owner.clockMillis());
+            millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - group.clock.nowMillis());
         }
         if (millis == Long.MAX_VALUE || closed) {
             return;
@@ -128,18 +111,18 @@ final class WaitingClients {
 
     private void ring() {
         alarm = null;
-        if (closed || paused.getAsBoolean()) {
+        if (closed || group.scripts.isRunning()) {
             return; // An entry that ends looks again.
         }
         Waiters waiters = runner.state().waiters();
-        if (owner.leads() && waiters.recheckMillis() <= owner.clockMillis()) {
-            waiters.postponeRecheck(owner.clockMillis() + RECHECK_RETRY_MILLIS);
-            owner.write(new Own(RECHECK, loop, 0), Args.of("BALSA", "RECHECK"));
+        if (group.leads() && waiters.recheckMillis() <= group.clock.nowMillis()) {
+            waiters.postponeRecheck(group.clock.nowMillis() + RECHECK_RETRY_MILLIS);
+            proposals.add(new InternalRequest(RECHECK, loop, _ -> {}), InternalCommand.RECHECK.args());
         }
-        boolean due = owner.leads() && waiters.nextDeadlineMillis() <= owner.clockMillis();
+        boolean due = group.leads() && waiters.nextDeadlineMillis() <= group.clock.nowMillis();
         if (due) {
             // What is on its way looks again when it is applied.
-            owner.tick();
+            proposals.tick();
         } else {
             tick();
         }
@@ -150,17 +133,5 @@ final class WaitingClients {
         if (alarm != null) {
             alarm.cancel(false);
         }
-    }
-
-    /** A command of the group's own, whose reply nobody waits for. */
-    private record Own(CommandSpec spec, EventLoop loop, int database) implements Request {
-        @Override
-        public void reply(byte[] bytes, int offset, int length) {}
-
-        @Override
-        public void notExecuted(Refusal refusal, Args args) {}
-
-        @Override
-        public void outcomeUnknown(String reason) {}
     }
 }

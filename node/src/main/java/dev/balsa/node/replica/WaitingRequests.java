@@ -88,7 +88,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
         }
         requests.remove(waiter.id());
         ids.remove(waiting.request());
-        waiting.request().hadLeader();
+        waiting.request().restartTimeout();
         byte[] key = waiter.keys().getFirst().copy();
         waiting.request().notExecuted(how == Waiters.End.TERM ? new Request.Refusal.NotLeader("")
                 : new Request.Refusal.Moving(Slots.slot(key, 0, key.length)), waiting.words());

@@ -1,6 +1,6 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.command.server.SlotRunCommand;

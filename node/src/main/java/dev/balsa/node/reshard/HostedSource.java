@@ -1,7 +1,8 @@
 package dev.balsa.node.reshard;
 
+import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.replica.HostedGroup;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates.Outgoing;
@@ -11,21 +12,20 @@ import dev.balsa.raft.Leadership;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** A replica of this node as the source of slots. Thread-safe. */
-record HostedSource(HostedGroup group, Groups groups, LongSupplier bytesPerSecond) implements SlotSource {
+record HostedSource(Replica group, ClusterClient cluster, LongSupplier bytesPerSecond) implements SlotSource {
     @Override
     public int id() {
-        return group.spec().id();
+        return group.id();
     }
 
     @Override
     public SlotGroup replica() {
-        return group.slots();
+        return group.backend();
     }
 
     @Override
@@ -35,12 +35,12 @@ record HostedSource(HostedGroup group, Groups groups, LongSupplier bytesPerSecon
 
     @Override
     public ClusterMap map() {
-        return groups.leaders().map();
+        return cluster.leaders().map();
     }
 
     @Override
     public boolean mayMove() {
-        return groups.mayMove().getAsBoolean();
+        return cluster.mayMove().getAsBoolean();
     }
 
     @Override
@@ -60,31 +60,31 @@ record HostedSource(HostedGroup group, Groups groups, LongSupplier bytesPerSecon
 
     @Override
     public CompletableFuture<Runnable> freeze(Consumer<Keyspace> look) {
-        return group.view(() -> look.accept(group.slots().keyspace())).thenApply(HostedGroup.View::end);
+        return group.view(() -> look.accept(group.state().keyspace())).thenApply(Replica.View::end);
     }
 
     @Override
     public CompletableFuture<RespReply> ask(int other, List<byte[]> words) {
-        return groups.ask(other, words);
+        return cluster.send(other, words);
     }
 
     @Override
     public void moved(Outgoing slots) {
-        groups.owners().moved(slots.slots(), slots.target(), slots.turn());
+        cluster.leaders().owners().moved(slots.slots(), slots.target(), slots.turn());
     }
 
     @Override
     public <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException {
-        return Groups.get(answer, millis);
+        return cluster.scheduler().await(answer, millis);
     }
 
     @Override
     public long nanos() {
-        return System.nanoTime();
+        return cluster.scheduler().nanos();
     }
 
     @Override
     public void rest(long nanos) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(nanos);
+        cluster.scheduler().sleep(nanos);
     }
 }

@@ -1,8 +1,9 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.server.SlotRunCommand;
 import dev.balsa.node.engine.Database;
@@ -34,7 +35,7 @@ import java.util.Set;
  */
 
 /** Called when keys of moving slots change; looks after the large ones. Owned by the group's loop. */
-final class LargeKeys implements KeyChanges.Listener, ApplyListener {
+final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecorder {
     /** Beyond that the copy is made anew. */
     private static final long BEHIND_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
     /** What the heap needs for a command beside its bytes. */
@@ -228,11 +229,6 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener {
     private void resend(Name name) {
         Objects.requireNonNull(followed.remove(name)).behind.forEach(command -> behindBytes -= weight(command));
         changed.add(name);
-    }
-
-    @Override
-    public void removed(int database, byte[] key) {
-        // What is evicted has changed, and what has died is missed when it is looked for.
     }
 
     @Override

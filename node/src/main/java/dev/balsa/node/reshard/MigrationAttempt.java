@@ -1,12 +1,14 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
+import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.reshard.SlotMigration.Next;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates.Outcome;
 import dev.balsa.node.state.SlotStates.Outgoing;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -78,7 +80,7 @@ final class MigrationAttempt {
         } finally {
             if (fenced == null) {
                 forget();
-                var _ = source.ask(next.target(), words("BALSA", "SLOTS", "REFUSE", id, attempt));
+                var _ = source.ask(next.target(), InternalCommand.SLOTS.words("REFUSE", id, attempt));
             }
         }
     }
@@ -97,7 +99,8 @@ final class MigrationAttempt {
             throw new IOException("there is no other group " + next.target());
         }
         int turn = between(now -> now.slots().nextTurn(next.slots()));
-        long held = Groups.number(ask(next.target(), words("BALSA", "SLOTIN", "TAKE", Slots.text(row.slotSet()),
+        long held = ClusterClient.number(ask(next.target(),
+                InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(row.slotSet()),
                 id, attempt, turn, Slots.text(next.slots()))));
         if (held < 0) {
             throw new IOException("group " + next.target() + " does not take slots now");
@@ -112,7 +115,7 @@ final class MigrationAttempt {
             ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
         }
         for (byte[] text : between(now -> now.scripts().texts())) {
-            ask(next.target(), words("BALSA", "KEEP", text));
+            ask(next.target(), InternalCommand.PUT_SCRIPT.words(text));
         }
     }
 
@@ -196,8 +199,8 @@ final class MigrationAttempt {
 
     private Outgoing fence() throws IOException, InterruptedException {
         fencedNanos = source.nanos();
-        long done = Groups.number(
-                ask(id, words("BALSA", "SLOTS", "FENCE", attempt, next.target(), Slots.text(next.slots()))));
+        long done = ClusterClient.number(
+                ask(id, InternalCommand.SLOTS.words("FENCE", attempt, next.target(), Slots.text(next.slots()))));
         Optional<Outgoing> departure = between(now -> Optional.ofNullable(now.slots().outgoing()));
         if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {
             throw new IOException("the group does not hold these slots any more");
@@ -210,14 +213,15 @@ final class MigrationAttempt {
         try {
             // This replica has applied the fence, and every change before it.
             Last last = between(now -> copy.isLost() ? Optional.<Last>empty() : Optional.of(
-                    new Last(now.marks().nextId(), now.keyspace().logMillis(), copy.large().last(now.keyspace()), copy.last()))).orElse(null);
+                    new Last(now.marks().nextId(), now.keyspace().logMillis(), copy.large().last(now.keyspace()),
+                            copy.last()))).orElse(null);
             if (last == null) {
                 return null;
             }
-            List<byte[]> own = words("BALSA", "SLOTS", "OWN", id, attempt, pieces.last(last.commands), last.marks,
+            List<byte[]> own = InternalCommand.SLOTS.words("OWN", id, attempt, pieces.last(last.commands), last.marks,
                     last.millis);
             own.addAll(last.keys);
-            outcome = Groups.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
+            outcome = SlotMigration.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
             return outcome;
         } catch (IOException e) {
             LOG.warn("group {}: group {} does not say whether it has slots {} now, and is asked again: {}", id,

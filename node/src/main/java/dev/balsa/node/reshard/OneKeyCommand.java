@@ -4,10 +4,11 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.RequestBytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +65,7 @@ final class OneKeyCommand {
             case "XCLAIM", "XAUTOCLAIM", "XDELEX", "XACKDEL", "HGETDEL", "HSETEX" -> asSent();
             case "SORT" -> null;
             default -> command.export() == Export.AS_SENT && !command.runsScript() && namesNoOtherKey()
-                    && !command.spec().name().startsWith("balsa|") ? asSent() : null;
+                    && !InternalCommand.isInternal(command.spec().name()) ? asSent() : null;
         };
     }
 

@@ -1,7 +1,9 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
+import dev.balsa.node.controller.ClusterClient;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -35,20 +37,20 @@ final class PieceQueue {
     /** Sends whole keys, as {@link SlotCopy} has read them. */
     void keys(List<byte[]> piece) throws IOException, InterruptedException {
         if (!piece.isEmpty()) {
-            pace(send(words("BALSA", "SLOTIN", "PUT"), piece));
+            pace(send(InternalCommand.SLOT_IMPORT.words("PUT"), piece));
         }
     }
 
     /** Sends commands on large values. */
     void commands(List<byte[]> piece) throws IOException, InterruptedException {
         if (!piece.isEmpty()) {
-            pace(send(words("BALSA", "SLOTRUN"), piece));
+            pace(send(InternalCommand.SLOT_RUN.words(), piece));
         }
     }
 
     /** @throws IOException unless the target takes commands */
     void probe() throws IOException, InterruptedException {
-        long _ = send(words("BALSA", "SLOTRUN"), List.of());
+        long _ = send(InternalCommand.SLOT_RUN.words(), List.of());
         drain();
     }
 
@@ -56,7 +58,7 @@ final class PieceQueue {
     int last(List<byte[]> commands) throws IOException, InterruptedException {
         if (!commands.isEmpty()) {
             // If it does not arrive, the next one comes behind a gap and is refused.
-            long _ = send(words("BALSA", "SLOTRUN"), commands);
+            long _ = send(InternalCommand.SLOT_RUN.words(), commands);
         }
         return sent + 1;
     }
@@ -88,7 +90,7 @@ final class PieceQueue {
 
     private void await(int left) throws IOException, InterruptedException {
         while (answers.size() > left) {
-            if (Groups.number(source.await(answers.remove())) != 1) {
+            if (ClusterClient.number(source.await(answers.remove())) != 1) {
                 throw new IOException("group " + target + " has given the attempt up");
             }
         }

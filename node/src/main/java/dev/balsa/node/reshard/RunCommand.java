@@ -1,6 +1,6 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
@@ -49,11 +49,10 @@ final class SlotCopy {
 
     /** Notes what changes from now on, or no longer; returns which. */
     boolean follow(boolean on) {
-        replica.runner().follower(on ? large : null);
         if (on) {
-            replica.applyListeners().add(large);
+            replica.runner().listeners().add(large);
         } else {
-            replica.applyListeners().remove(large);
+            replica.runner().listeners().remove(large);
         }
         return on;
     }

@@ -1,10 +1,13 @@
 package dev.balsa.node.reshard;
 
-import static dev.balsa.proxy.backend.RequestBytes.words;
+import static dev.balsa.proto.resp.RequestBytes.words;
 
+import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates.Outcome;
 import dev.balsa.node.state.SlotStates.Outgoing;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.raft.Leadership;
 import java.io.IOException;
@@ -78,7 +81,7 @@ public final class SlotMigration {
         doing = next.left + " slots are on their way to group " + next.target
                 + (pauseMaxMillis == 0 ? "" : "; the longest pause so far was " + pauseMaxMillis + " ms");
         if (!source.mayMove()) {
-            throw new IOException(Groups.MAY_NOT_MOVE);
+            throw new IOException(ClusterClient.MAY_NOT_MOVE);
         }
         // Numbers of a term are this leader's alone, and grow.
         MigrationAttempt step = new MigrationAttempt(source, next, term << ATTEMPTS_BITS | ++attempts);
@@ -126,8 +129,8 @@ public final class SlotMigration {
         Outcome outcome = heard;
         while (outcome == null) {
             try {
-                outcome = Groups.outcome(source.await(source.ask(fenced.target(),
-                        words("BALSA", "SLOTS", "REFUSE", source.id(), fenced.attempt())), ANSWER_MILLIS));
+                outcome = SlotMigration.outcome(source.await(source.ask(fenced.target(),
+                        InternalCommand.SLOTS.words("REFUSE", source.id(), fenced.attempt())), ANSWER_MILLIS));
             } catch (IOException e) {
                 if (!source.leadership().isLeader()) {
                     throw e;
@@ -139,6 +142,13 @@ public final class SlotMigration {
             source.moved(fenced);
         }
         String word = outcome == Outcome.OWNED ? "GIVEN" : "KEPT";
-        source.await(source.ask(source.id(), words("BALSA", "SLOTS", word, fenced.attempt())));
+        source.await(source.ask(source.id(), InternalCommand.SLOTS.words(word, fenced.attempt())));
+    }
+
+    static Outcome outcome(RespReply reply) throws IOException {
+        if (reply instanceof RespReply.Simple(String text)) {
+            return Outcome.valueOf(text);
+        }
+        throw new IOException("unexpected reply about the outcome of a migration: " + reply);
     }
 }

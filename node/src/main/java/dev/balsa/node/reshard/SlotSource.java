@@ -1,5 +1,6 @@
 package dev.balsa.node.reshard;
 
+import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replica.SlotGroup;
 import dev.balsa.node.state.ReplicaState;
@@ -56,7 +57,7 @@ public interface SlotSource {
 
     /** Waits for an answer as long as a group may need for one. */
     default <T> T await(CompletableFuture<T> answer) throws IOException, InterruptedException {
-        return await(answer, Groups.TIMEOUT_MILLIS);
+        return await(answer, ClusterClient.TIMEOUT_MILLIS);
     }
 
     /** A running clock. */

@@ -1,5 +1,6 @@
 package dev.balsa.node.state;
 
+import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.slot.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -80,14 +81,6 @@ public final class TransactionTable {
     public record Terms(int coordinatorGroup, int timeoutMillis) {}
 
     /**
-     * A key of another group that the command has changed.
-     *
-     * @param value as DUMP has it; empty: the key is gone
-     */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
-    public record Change(int participant, int database, byte[] key, long deadlineMillis, byte[] value) {}
-
-    /**
      * What became of a command.
      *
      * @param participants the groups whose slots are lent to it
@@ -157,7 +150,7 @@ public final class TransactionTable {
     }
 
     /** The commands that have borrowed here. */
-    public SortedMap<Long, Terms> borrowers() {
+    public SortedMap<Long, Terms> preparedTerms() {
         TreeMap<Long, Terms> borrowers = new TreeMap<>();
         lent.forEach((id, loan) -> borrowers.put(id, loan.terms));
         return borrowers;
@@ -300,11 +293,11 @@ public final class TransactionTable {
         }
         out.writeInt(outcome.changes.size());
         for (Change change : outcome.changes) {
-            out.writeInt(change.participant);
-            out.writeInt(change.database);
-            write(change.key, out);
-            out.writeLong(change.deadlineMillis);
-            write(change.value, out);
+            out.writeInt(change.participant());
+            out.writeInt(change.database());
+            write(change.key(), out);
+            out.writeLong(change.expireAtMillis());
+            write(change.value(), out);
         }
         out.writeBoolean(outcome.reply != null);
         if (outcome.reply != null) {

@@ -3,9 +3,9 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.NodeReport;
 import dev.balsa.node.client.ReplicaHealth;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.slot.SlotRange;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.balsa.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.client.NodeReport;
+import dev.balsa.proto.internal.NodeReport;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package dev.balsa.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.controller.ControllerLoop;
+import dev.balsa.node.controller.LeaderBalancer;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
@@ -19,7 +21,8 @@ class LeaderBalancerTest {
     private final FakeGroup first = new FakeGroup("g1", "node2:1");
     private final FakeGroup second = new FakeGroup("g2", "node3:1");
     private long after = AFTER;
-    private final LeaderBalancer spread = new LeaderBalancer(() -> List.of(first, second), () -> after);
+    private final ControllerLoop spread =
+            new ControllerLoop().add(new LeaderBalancer(() -> List.of(first, second), () -> after));
     private long now = 1_000;
 
     @Test
@@ -165,7 +168,7 @@ class LeaderBalancerTest {
         long end = now + millis;
         while (now < end) {
             now = Math.min(end, now + 1_000);
-            spread.reconcile(now);
+            spread.tick(now);
         }
     }
 

@@ -22,7 +22,7 @@ final class FaultyCode extends ClassLoader {
     private static final List<String> SOUND =
             List.of("Call", "Execution", "FailedCommandRepair", "ReadyKeys", "SessionTracker",
             "CommandSlots", "CommandTable", "Scripting", "ScriptGlobals", "CompiledScript", "FunctionIndex",
-            "FunctionCommands", "RedisLibrary");
+            "FunctionCommands", "RedisLibrary", "EntryApplier", "UserRights");
     private static final ClassDesc FAULTS = ClassDesc.of(Faults.class.getName());
 
     private final ClassLoader real;

@@ -37,9 +37,11 @@ class SlotGroupTest extends LoopSteps {
     @BeforeEach
     void lead() {
         SlotGroupConfig config =
-                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () ->
+                        1 << 30, 1 << 30, false);
         EntryRunner runner =
-                new EntryRunner(state, new LongReplies(loop), (request, args, took) -> tookNanos.add(took), () -> nanos.addAndGet(1_000_000));
+                new EntryRunner(state, new LongReplies(loop), (request, args, took) -> tookNanos.add(took),
+                        () -> nanos.addAndGet(1_000_000));
         group = new SlotGroup("g0", config, loop, new Limited(), runner, 42);
         lead(group);
     }
@@ -127,7 +129,8 @@ class SlotGroupTest extends LoopSteps {
         CompletableFuture<Long> leftWhenOthersRun = new CompletableFuture<>();
         loop.execute(() -> {
             applyNext();
-            var _ = loop.schedule(() -> leftWhenOthersRun.complete(state.keyspace().usedBytes()), 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(() -> leftWhenOthersRun.complete(state.keyspace().usedBytes()), 0,
+                    TimeUnit.NANOSECONDS);
         });
         assertThat(leftWhenOthersRun.get()).isPositive();
         awaitOnLoop(() -> state.keyspace().usedBytes() == 0);
@@ -188,7 +191,8 @@ class SlotGroupTest extends LoopSteps {
             write("SET", "a", "1");
         });
         assertThat(raft.rounds).hasSize(1);
-        // The entry is committed before the round comes back: its commit answers the read, with the state before the write.
+        // The entry is committed before the round comes back: its commit answers the read, with the state before the
+        // write.
         commit();
         assertThat(answers).containsExactly("$-1", "+OK");
         roundReady();
@@ -254,10 +258,10 @@ class SlotGroupTest extends LoopSteps {
         commit();
         // The index of deadlines knows a new one roughly until housekeeping has sorted it in.
         awaitOnLoop(() -> state.keyspace().nextExpiryMillis() > wallMillis);
-        onLoop(group::tickIfDue);
+        onLoop(group.housekeeping()::tickIfDue);
         assertThat(raft.proposed).isEmpty();
         wallMillis += 2_000;
-        onLoop(group::tickIfDue);
+        onLoop(group.housekeeping()::tickIfDue);
         assertThat(raft.proposed).hasSize(1);
         commit();
         awaitOnLoop(() -> state.keyspace().database(0).size() == 0);
@@ -496,7 +500,8 @@ class SlotGroupTest extends LoopSteps {
 
         @Override
         public long overMemoryBytes() {
-            return maxMemoryBytes == 0 ? 0 : state.keyspace().usedBytes() - state.keyspace().leavingBytes() - maxMemoryBytes;
+            return maxMemoryBytes == 0 ? 0 : state.keyspace().usedBytes() - state.keyspace()
+                    .leavingBytes() - maxMemoryBytes;
         }
 
         @Override

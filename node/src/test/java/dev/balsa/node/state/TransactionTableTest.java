@@ -2,8 +2,8 @@ package dev.balsa.node.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.state.TransactionTable.Change;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.internal.TransactionMessages.Change;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
@@ -88,7 +88,7 @@ class TransactionTableTest {
         restored.restore(transactions.toBytes());
         assertThat(restored.toBytes()).isEqualTo(transactions.toBytes());
         assertThat(restored.isLocked(5)).isTrue();
-        assertThat(restored.borrowers()).containsEntry(1L, new TransactionTable.Terms(2, 1_000));
+        assertThat(restored.preparedTerms()).containsEntry(1L, new TransactionTable.Terms(2, 1_000));
         assertThat(restored.mayCommit(3, NOW, NOW)).isFalse();
         assertThat(restored.committed()).containsOnlyKeys(4L);
         assertThat(restored.takePassedOver()).isTrue();

@@ -244,4 +244,14 @@ public final class ClusterMap {
             return all;
         }
     }
+
+    /** Returns a node's name for operators: its number in {@code balsa status}, or its id if it has none. */
+    public String name(String nodeId) {
+        int index = nodes.stream().map(Node::id).toList().indexOf(nodeId);
+        return "node " + (index < 0 ? nodeId : index + 1);
+    }
+
+    public String names(List<String> nodeIds) {
+        return String.join(", ", nodeIds.stream().map(this::name).toList());
+    }
 }

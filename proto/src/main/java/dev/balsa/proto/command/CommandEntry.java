@@ -1,5 +1,7 @@
 package dev.balsa.proto.command;
 
+import dev.balsa.proto.internal.InternalCommand;
+
 /**
  * A command, and who serves it: what a front asks for each request is found out once. Immutable.
  *
@@ -54,7 +56,8 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
 
     /** Of what scripts may not call, only scripts and functions have keys that are counted. */
     private static boolean runsScript(CommandSpec spec) {
-        return spec.has(CommandFlag.NOSCRIPT) && spec.has(CommandFlag.MOVABLEKEYS) && !spec.name().startsWith("balsa|");
+        return spec.has(CommandFlag.NOSCRIPT) && spec.has(CommandFlag.MOVABLEKEYS)
+                && !InternalCommand.isInternal(spec.name());
     }
 
     private static int singleKeyAt(CommandSpec spec) {
@@ -94,7 +97,7 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
 
     private static Kind kindOf(CommandSpec spec) {
         String name = spec.name();
-        if (name.equals("balsa|track")) {
+        if (InternalCommand.TRACK.is(name)) {
             return Kind.SESSION;
         }
         int bar = name.indexOf('|');

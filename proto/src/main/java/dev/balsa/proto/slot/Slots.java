@@ -11,6 +11,9 @@ public final class Slots {
     /** Number of slots in a cluster. */
     public static final int COUNT = 16_384;
 
+    /** The position of the slot in a SCAN cursor. */
+    public static final int CURSOR_SHIFT = 33;
+
     /** Bytes that are taken at once. */
     private static final int SLICES = 8;
 
@@ -114,5 +117,10 @@ public final class Slots {
             table[i] = (char) ((before << 8) ^ table[before >>> 8]);
         }
         return table;
+    }
+
+    /** Returns the slot at which a SCAN cursor stands. */
+    public static int ofCursor(long cursor) {
+        return (int) (cursor >>> CURSOR_SHIFT) & (COUNT - 1);
     }
 }

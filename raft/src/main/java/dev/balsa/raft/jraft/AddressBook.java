@@ -138,7 +138,7 @@ final class AddressBook implements MemberLocator {
         }
         String name = named.toString();
         String address = addressOf(name);
-        return address.equals(name) ? named : JRaftHost.endpoint(address);
+        return address.equals(name) ? named : Endpoints.parse(address);
     }
 
     @Override
@@ -150,7 +150,7 @@ final class AddressBook implements MemberLocator {
         }
         places.forEach((name, place) -> {
             if (place.address.equals(text) && !name.equals(text)) {
-                names.add(JRaftHost.endpoint(name));
+                names.add(Endpoints.parse(name));
             }
         });
         return names;
@@ -158,7 +158,7 @@ final class AddressBook implements MemberLocator {
 
     /** For asking whoever is at an address. */
     Endpoint at(String address) {
-        Endpoint endpoint = JRaftHost.endpoint(address);
+        Endpoint endpoint = Endpoints.parse(address);
         return addressOf(address).equals(address)
                 ? endpoint
                 : new Endpoint(AS_IT_STANDS + endpoint.getIp(), endpoint.getPort());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,7 +36,8 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private static final int MISSED_TICKS = 20;
     private static final int MET_TICKS = 100;
 
-    private final JRaftHost host;
+    private final Supplier<RpcPort> port;
+    private final Executor workers;
     private final AddressBook book;
     private final Consumer<List<String>> heard;
     private final long since = System.currentTimeMillis();
@@ -48,10 +50,11 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private volatile String id = "";
 
     /** @param heard called after each introduction, with the names of members that are elsewhere than before */
-    AddressExchange(JRaftHost host, AddressBook book, Consumer<List<String>> heard) {
+    AddressExchange(Supplier<RpcPort> port, Executor workers, AddressBook book, Consumer<List<String>> heard) {
         // On the transport's control lane, which may block.
         super(null, ChangePeersResponse.getDefaultInstance());
-        this.host = host;
+        this.port = port;
+        this.workers = workers;
         this.book = book;
         this.heard = heard;
     }
@@ -73,7 +76,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
         if (now % LOOK_TICKS != 1 || !asking.compareAndSet(false, true)) {
             return;
         }
-        host.work(() -> {
+        workers.execute(() -> {
             try {
                 for (String address : addresses.get()) {
                     if (!address.equals(self) && next.getOrDefault(address, 0L) <= now) {
@@ -94,7 +97,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
                 .addAllNewPeers(names)
                 .build();
         try {
-            if (host.port().ask(book.at(address), question, ASK_MILLIS_MAX) instanceof ChangePeersResponse answer) {
+            if (port.get().ask(book.at(address), question, ASK_MILLIS_MAX) instanceof ChangePeersResponse answer) {
                 publish(book.learn(answer.getNewPeersList(), names));
             }
             return true;

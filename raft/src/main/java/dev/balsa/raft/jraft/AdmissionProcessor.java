@@ -7,23 +7,25 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the word of a leader that is about to add this replica: a new replica opens its log then. The message is
  * JRaft's AddPeerRequest, which has no other use here. Thread-safe.
  */
 final class AdmissionProcessor extends RpcRequestProcessor<AddPeerRequest> {
-    private final JRaftHost host;
+    private final Function<String, @Nullable JRaftGroup> groups;
 
-    AdmissionProcessor(JRaftHost host) {
+    AdmissionProcessor(Function<String, @Nullable JRaftGroup> groups) {
         // On the transport's control lane, which may block.
         super(null, AddPeerResponse.getDefaultInstance());
-        this.host = host;
+        this.groups = groups;
     }
 
     @Override
     public Message processRequest(AddPeerRequest request, RpcRequestClosure done) {
-        JRaftGroup group = host.group(request.getGroupId());
+        JRaftGroup group = groups.apply(request.getGroupId());
         String problem = group == null || !group.self().equals(request.getPeerId())
                 ? "group " + request.getGroupId() + " is not open at " + request.getPeerId()
                 : group.admit();

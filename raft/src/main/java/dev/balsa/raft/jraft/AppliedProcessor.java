@@ -8,23 +8,25 @@ import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a leader that wants to hand over up to where this replica knows the log to be committed, and whether it has
  * applied all of that. The question is JRaft's GetLeaderRequest, which has no other use here. Thread-safe.
  */
 final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
-    private final JRaftHost host;
+    private final Function<String, @Nullable GroupView> groups;
 
-    AppliedProcessor(JRaftHost host) {
+    AppliedProcessor(Function<String, @Nullable GroupView> groups) {
         // On the transport's control lane.
         super(null, ReadIndexResponse.getDefaultInstance());
-        this.host = host;
+        this.groups = groups;
     }
 
     @Override
     public Message processRequest(GetLeaderRequest request, RpcRequestClosure done) {
-        JRaftGroup group = host.group(request.getGroupId());
+        GroupView group = groups.apply(request.getGroupId());
         if (group == null) {
             return RpcFactoryHelper.responseFactory()
                     .newResponse(defaultResp(), RaftError.ENOENT, "group %s is not open", request.getGroupId());

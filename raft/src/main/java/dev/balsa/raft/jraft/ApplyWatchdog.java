@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the host's clock.
  */
 final class ApplyWatchdog {
+    /** The period of the host's clock. */
+    static final int TICK_MILLIS = 100;
+
     private final long stallTicksMax;
     private long appliedBefore = -1;
     private long handedBefore = -1;
@@ -35,7 +38,7 @@ final class ApplyWatchdog {
         if (tick - movedAt <= stallTicksMax) {
             return null;
         }
-        return "no entry was applied for " + (tick - movedAt) * JRaftHost.TICK_MILLIS + " ms: applied " + applied
+        return "no entry was applied for " + (tick - movedAt) * TICK_MILLIS + " ms: applied " + applied
                 + ", committed "
                 + committed + (lost ? ", and proposals wait that are not in the log" : "");
     }

@@ -6,22 +6,24 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Answers new replicas that ask whether their group exists. Thread-safe. */
 final class BootstrapProcessor extends RpcRequestProcessor<GetPeersRequest> {
-    private final JRaftHost host;
+    private final Function<String, @Nullable JRaftGroup> groups;
 
-    BootstrapProcessor(JRaftHost host) {
+    BootstrapProcessor(Function<String, @Nullable JRaftGroup> groups) {
         // On the transport's control lane, which may block.
         super(null, GetPeersResponse.getDefaultInstance());
-        this.host = host;
+        this.groups = groups;
     }
 
     @Override
     public Message processRequest(GetPeersRequest question, RpcRequestClosure done) {
         String from = question.getLeaderId();
         int slash = from.indexOf('/');
-        JRaftGroup group = host.group(question.getGroupId());
+        JRaftGroup group = groups.apply(question.getGroupId());
         if (group == null || slash < 0) {
             return GroupBootstrap.answer(null, List.of(), "", "");
         }

@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
 final class DesiredMembers {
     private static final Logger LOG = LoggerFactory.getLogger(DesiredMembers.class);
 
-    private final JRaftGroup group;
+    private final GroupView group;
     private final MemberNames names;
     private final AddressBook book;
     /** Ids by address. */
     private volatile Map<String, String> desired = Map.of();
     private int turn;
 
-    DesiredMembers(JRaftGroup group, MemberNames names, AddressBook book) {
+    DesiredMembers(GroupView group, MemberNames names, AddressBook book) {
         this.group = group;
         this.names = names;
         this.book = book;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,8 @@ final class DiskSpaceMonitor {
 
     private static final int HAND_OVER_TICKS = 50;
 
-    private final JRaftHost host;
-    private final JRaftGroup group;
+    private final HostResources host;
+    private final Group group;
     private final RaftConfig config;
     /** Other members without room, and when they last said so. */
     private final Map<String, Long> others = new ConcurrentHashMap<>();
@@ -57,7 +58,12 @@ final class DiskSpaceMonitor {
     private long tellTicks;
     private long transferTicks;
 
-    DiskSpaceMonitor(JRaftHost host, JRaftGroup group, RaftConfig config) {
+    /** The means by which a leader with a full disk steps down. */
+    interface Group extends GroupView {
+        CompletableFuture<Boolean> transferLeadership(String peer);
+    }
+
+    DiskSpaceMonitor(HostResources host, Group group, RaftConfig config) {
         this.host = host;
         this.group = group;
         this.config = config;
@@ -106,7 +112,7 @@ final class DiskSpaceMonitor {
         }
         if (full != null && leads && majorityFull == null && ticks >= transferTicks) {
             transferTicks = ticks + HAND_OVER_TICKS;
-            host.work(this::transferLeadership);
+            host.workers().execute(this::transferLeadership);
         }
     }
 
@@ -158,7 +164,7 @@ final class DiskSpaceMonitor {
         List<String> members = group.members();
         List<String> to = new ArrayList<>(members.isEmpty() ? config.initialPeers() : members);
         to.remove(config.self());
-        host.work(() -> {
+        host.workers().execute(() -> {
             try {
                 to.forEach(peer -> publish(peer, isFull));
             } finally {
@@ -175,7 +181,7 @@ final class DiskSpaceMonitor {
                 .setPeerId(isFull ? "" : HAS_ROOM)
                 .build();
         try {
-            host.port().ask(JRaftHost.endpoint(peer), message, TELL_MILLIS_MAX);
+            host.port().ask(Endpoints.parse(peer), message, TELL_MILLIS_MAX);
         } catch (RemotingException e) {
             LOG.debug("group {}: {} cannot be told: {}", config.group(), peer, e.getMessage());
         } catch (InterruptedException e) {

@@ -11,6 +11,8 @@ import com.google.protobuf.Message;
 import dev.balsa.raft.MemberFormats;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a leader which entries this replica can read, so that it sends none that stop a member of an older version.
@@ -21,17 +23,17 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     private static final int ASK_MILLIS_MAX = 1000;
     private static final String UNKNOWN_QUESTION = "no processor";
 
-    private final JRaftHost host;
+    private final Function<String, @Nullable GroupView> groups;
 
-    FormatProcessor(JRaftHost host) {
+    FormatProcessor(Function<String, @Nullable GroupView> groups) {
         // On the transport's control lane.
         super(null, ErrorResponse.getDefaultInstance());
-        this.host = host;
+        this.groups = groups;
     }
 
     @Override
     public Message processRequest(SnapshotRequest request, RpcRequestClosure done) {
-        JRaftGroup group = host.group(request.getGroupId());
+        GroupView group = groups.apply(request.getGroupId());
         return group == null
                 ? RpcFactoryHelper.responseFactory().newResponse(defaultResp(), RaftError.ENOENT,
                         "group %s is not open",
@@ -46,11 +48,11 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     }
 
     /** Asks the others, one after the other, on a thread of its own. */
-    static CompletableFuture<MemberFormats> ask(JRaftHost host, JRaftGroup group) {
+    static CompletableFuture<MemberFormats> ask(RpcPort port, GroupView group) {
         CompletableFuture<MemberFormats> answer = new CompletableFuture<>();
         Thread.ofVirtual().name("raft-" + group.name() + "-formats").start(() -> {
             try {
-                answer.complete(askAll(host, group));
+                answer.complete(askAll(port, group));
             } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
             }
@@ -58,13 +60,13 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
         return answer;
     }
 
-    private static MemberFormats askAll(JRaftHost host, JRaftGroup group) {
+    private static MemberFormats askAll(RpcPort port, GroupView group) {
         int lowest = group.machine().entryFormat();
         List<String> members = group.members();
         boolean complete = !members.isEmpty();
         for (String member : members) {
             if (!member.equals(group.self())) {
-                int format = ask(host, group.name(), member);
+                int format = ask(port, group.name(), member);
                 complete &= format > 0;
                 lowest = format > 0 ? Math.min(lowest, format) : lowest;
             }
@@ -73,10 +75,10 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     }
 
     /** 0: nobody knows. */
-    private static int ask(JRaftHost host, String group, String member) {
+    private static int ask(RpcPort port, String group, String member) {
         SnapshotRequest question = SnapshotRequest.newBuilder().setGroupId(group).setPeerId(member).build();
         try {
-            return host.port().ask(JRaftHost.endpoint(member), question, ASK_MILLIS_MAX) instanceof ErrorResponse answer
+            return port.ask(Endpoints.parse(member), question, ASK_MILLIS_MAX) instanceof ErrorResponse answer
                     && answer.getErrorCode() == 0 ? Integer.parseInt(answer.getErrorMsg()) : 0;
         } catch (RemotingException e) {
             return String.valueOf(e.getMessage()).contains(UNKNOWN_QUESTION) ? 1 : 0;

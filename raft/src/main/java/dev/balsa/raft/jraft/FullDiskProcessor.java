@@ -7,20 +7,22 @@ import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Hears of members that have no room on their disks, see {@link DiskSpaceMonitor}. Thread-safe. */
 final class FullDiskProcessor extends RpcRequestProcessor<TransferLeaderRequest> {
-    private final JRaftHost host;
+    private final Function<String, @Nullable JRaftGroup> groups;
 
-    FullDiskProcessor(JRaftHost host) {
+    FullDiskProcessor(Function<String, @Nullable JRaftGroup> groups) {
         // On the transport's control lane.
         super(null, ErrorResponse.getDefaultInstance());
-        this.host = host;
+        this.groups = groups;
     }
 
     @Override
     public Message processRequest(TransferLeaderRequest message, RpcRequestClosure done) {
-        JRaftGroup group = host.group(message.getGroupId());
+        JRaftGroup group = groups.apply(message.getGroupId());
         if (group != null) {
             group.peerIsFull(message.getLeaderId(), !message.getPeerId().equals(DiskSpaceMonitor.HAS_ROOM));
         }

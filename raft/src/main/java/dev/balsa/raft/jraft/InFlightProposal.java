@@ -6,6 +6,7 @@ import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.StepTimes;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class InFlightProposal extends AtomicBoolean implements Closure {
     private static final long serialVersionUID = 1;
 
-    private final transient JRaftGroup group;
+    private final transient GroupView group;
+    private final transient Consumer<InFlightProposal> onEnd;
     private final transient Proposal proposal;
     /** The group's tick when it was proposed: how old it is in time that passed for this process. */
     final long sinceTick;
@@ -26,8 +28,10 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
     private final transient StepTimes times;
     private final transient long sinceNanos = System.nanoTime();
 
-    InFlightProposal(JRaftGroup group, Proposal proposal, long sinceTick, StepTimes times) {
+    InFlightProposal(GroupView group, Consumer<InFlightProposal> onEnd, Proposal proposal, long sinceTick,
+            StepTimes times) {
         this.group = group;
+        this.onEnd = onEnd;
         this.proposal = proposal;
         this.sinceTick = sinceTick;
         this.times = times;
@@ -38,7 +42,7 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
         if (!compareAndSet(false, true)) {
             return null;
         }
-        group.ended(this);
+        onEnd.accept(this);
         times.committed(System.nanoTime() - sinceNanos);
         return proposal;
     }
@@ -54,7 +58,7 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
 
     void fail(RaftFailure failure) {
         if (compareAndSet(false, true)) {
-            group.ended(this);
+            onEnd.accept(this);
             proposal.failed(failure);
         }
     }

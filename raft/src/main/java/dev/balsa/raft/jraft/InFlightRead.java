@@ -6,21 +6,25 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StepTimes;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One read barrier on its way. Ends exactly once. Thread-safe by compare-and-set. */
 final class InFlightRead extends ReadIndexClosure {
-    private final JRaftGroup group;
+    private final GroupView group;
+    private final Consumer<InFlightRead> onEnd;
     private final RaftGroup.ReadDone done;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final StepTimes times;
     private final long sinceNanos = System.nanoTime();
     final long sinceTick;
 
-    InFlightRead(JRaftGroup group, RaftGroup.ReadDone done, long sinceTick, StepTimes times) {
+    InFlightRead(GroupView group, Consumer<InFlightRead> onEnd, RaftGroup.ReadDone done, long sinceTick,
+            StepTimes times) {
         // No timer of JRaft for each read: the group looks after those that take too long.
         super(-1);
         this.group = group;
+        this.onEnd = onEnd;
         this.done = done;
         this.sinceTick = sinceTick;
         this.times = times;
@@ -41,7 +45,7 @@ final class InFlightRead extends ReadIndexClosure {
 
     void ready(long index) {
         if (ended.compareAndSet(false, true)) {
-            group.ended(this);
+            onEnd.accept(this);
             times.confirmed(System.nanoTime() - sinceNanos);
             done.ready(index);
         }
@@ -49,7 +53,7 @@ final class InFlightRead extends ReadIndexClosure {
 
     void fail(RaftFailure failure) {
         if (ended.compareAndSet(false, true)) {
-            group.ended(this);
+            onEnd.accept(this);
             done.failed(failure);
         }
     }

@@ -25,28 +25,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica of one group on JRaft: proposals, read barriers, figures. {@link Replica} opens and closes the JRaft node
- * below it, {@link Membership} moves leadership and members.
+ * One replica of one group on JRaft: proposals, read barriers and status. {@link JRaftReplica} opens and closes the
+ * JRaft node, and {@link Membership} changes leaders and members. Each part sees the group through a narrow interface.
  *
- * <p>Thread-safe: what changes is volatile or concurrent; the JRaft node may be absent at any time (not founded yet,
- * reopening, closed), and whoever meets null answers that it does not lead.
+ * <p>Thread-safe. The JRaft node may be absent at any time, and then the replica reports that it does not lead.
  */
-final class JRaftGroup implements RaftGroup {
+final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftReplica.Group, Membership.Group,
+        ReadIndexRounds.Group, DiskSpaceMonitor.Group {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftGroup.class);
     private static final byte[] NO_CONTEXT = new byte[0];
     private static final Leadership NOBODY = new Leadership(0, null, false);
 
-    private final JRaftHost host;
+    private final HostResources host;
+    private final Consumer<JRaftGroup> onClosed;
     private final RaftConfig config;
     private final StateMachine machine;
     private final JRaftStateMachine adapter;
-    private final Replica replica;
+    private final JRaftReplica replica;
     private final Membership membership;
     private final DesiredMembers desiredMembers;
     private final DiskSpaceMonitor room;
@@ -69,26 +71,28 @@ final class JRaftGroup implements RaftGroup {
     /** JRaft met an error of its files and is being opened again. */
     private volatile @Nullable String paused;
 
-    /** This replica is at an address that is another member's name: who asks for that one must not hear this one. */
+    /** This replica is at an address that is another member's name: it must not answer for that member. */
     private volatile boolean mistakable;
 
     private volatile long tick;
 
     /** @param config with the replica's name instead of its address */
-    JRaftGroup(JRaftHost host, RaftConfig config, MemberNames names, StateMachine machine) {
+    JRaftGroup(HostResources host, RaftConfig config, MemberNames names, StateMachine machine,
+            Consumer<JRaftGroup> onClosed) {
+        this.onClosed = onClosed;
         this.host = host;
         this.config = config;
         this.names = names;
         this.mistakable = !names.self().equals(config.self());
         this.machine = machine;
-        this.self = new PeerId(JRaftHost.endpoint(config.self()), 0);
+        this.self = new PeerId(Endpoints.parse(config.self()), 0);
         this.adapter = new JRaftStateMachine(this, machine);
-        this.replica = new Replica(host, this, config, adapter);
+        this.replica = new JRaftReplica(host, this, config, adapter);
         this.desiredMembers = new DesiredMembers(this, names, host.book());
         this.membership = new Membership(host, this, config, desiredMembers);
         this.room = new DiskSpaceMonitor(host, this, config);
         this.readIndexRounds = new ReadIndexRounds(this, config, host.port().readRpc());
-        this.stallTicks = Math.max(1, config.limits().applyStallMaxMillis() / JRaftHost.TICK_MILLIS);
+        this.stallTicks = Math.max(1, config.limits().applyStallMaxMillis() / ApplyWatchdog.TICK_MILLIS);
         this.watchdog = new ApplyWatchdog(stallTicks);
     }
 
@@ -101,19 +105,23 @@ final class JRaftGroup implements RaftGroup {
         return config.group();
     }
 
-    String self() {
+    @Override
+    public String self() {
         return config.self();
     }
 
-    StateMachine machine() {
+    @Override
+    public StateMachine machine() {
         return machine;
     }
 
-    PeerId selfPeer() {
+    @Override
+    public PeerId selfPeer() {
         return self;
     }
 
-    @Nullable Node node() {
+    @Override
+    public @Nullable Node node() {
         return replica.node();
     }
 
@@ -161,7 +169,7 @@ final class JRaftGroup implements RaftGroup {
             proposalsInFlight.decrementAndGet();
             proposal.failed(new RaftFailure.Busy(config.limits().entriesInFlightMax() + " entries are in flight"));
         } else {
-            var inFlight = new InFlightProposal(this, proposal, tick, config.times());
+            var inFlight = new InFlightProposal(this, this::ended, proposal, tick, config.times());
             proposals.add(inFlight);
             append(node, entry, inFlight, seen.term());
         }
@@ -198,7 +206,7 @@ final class JRaftGroup implements RaftGroup {
         }
     }
 
-    void ended(InFlightProposal inFlight) {
+    private void ended(InFlightProposal inFlight) {
         proposals.remove(inFlight);
         proposalsInFlight.decrementAndGet();
     }
@@ -222,7 +230,7 @@ final class JRaftGroup implements RaftGroup {
             readsInFlight.decrementAndGet();
             done.failed(new RaftFailure.Busy(config.limits().readsInFlightMax() + " read barriers are in flight"));
         } else {
-            var inFlight = new InFlightRead(this, done, tick, config.times());
+            var inFlight = new InFlightRead(this, this::ended, done, tick, config.times());
             reads.add(inFlight);
             if (!seen.isLeader() || !readIndexRounds.start(node, seen.term(), inFlight)) {
                 readByJRaft(node, inFlight);
@@ -234,7 +242,8 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** A round of our own could not decide. */
-    void readByJRaft(InFlightRead inFlight) {
+    @Override
+    public void readByJRaft(InFlightRead inFlight) {
         Node node = replica.node();
         if (node == null) {
             inFlight.fail(new RaftFailure.NotLeader(leadership.leader()));
@@ -252,7 +261,8 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** The term that this replica has written down last; it votes in none before that. */
-    long writtenTerm() {
+    @Override
+    public long writtenTerm() {
         return replica.writtenTerm();
     }
 
@@ -262,36 +272,40 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** Whether every entry up to this one has been handed to the state machine. */
-    boolean hasHanded(long index) {
+    @Override
+    public boolean hasHanded(long index) {
         Node node = replica.node();
         return adapter.handedIndex() >= index || node != null && NodeIndexes.applied(node) >= index;
     }
 
     /** JRaft's apply thread: the state machine has got more entries. */
-    void handed() {
+    @Override
+    public void handed() {
         readIndexRounds.handed();
     }
 
-    void ended(InFlightRead inFlight) {
+    private void ended(InFlightRead inFlight) {
         reads.remove(inFlight);
         readsInFlight.decrementAndGet();
     }
 
-    // What JRaft tells, on its apply thread
+    // Callbacks of JRaft, on its apply thread
 
     @Override
     public boolean leadsAlone() {
         return alone && leadership.isLeader();
     }
 
-    void leads(long term) {
+    @Override
+    public void leads(long term) {
         believe(new Leadership(term, names.self(), true), config.self());
         alone = isAlone(configuration());
         readIndexRounds.leads(term, replica.steadyMembers());
         membership.leaderIs(config.self(), term);
     }
 
-    void leadsNoLonger() {
+    @Override
+    public void leadsNoLonger() {
         readIndexRounds.stop();
         Leadership before = leadership;
         if (before.isLeader()) {
@@ -300,7 +314,8 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** Returns the leader's address. */
-    String follows(String leader, long term) {
+    @Override
+    public String follows(String leader, long term) {
         String address = names.addressOf(leader);
         believe(new Leadership(term, address, false), leader);
         membership.leaderIs(leader, term);
@@ -324,7 +339,8 @@ final class JRaftGroup implements RaftGroup {
         machine.following(moved, term);
     }
 
-    void onLeaderLost(long term) {
+    @Override
+    public void onLeaderLost(long term) {
         believe(new Leadership(term, null, false), "");
     }
 
@@ -333,22 +349,26 @@ final class JRaftGroup implements RaftGroup {
         leaderName = name;
     }
 
-    void configurationCommitted(Configuration configuration) {
+    @Override
+    public void configurationCommitted(Configuration configuration) {
         alone = isAlone(configuration);
     }
 
     /** Before a member is added: from now on rounds are needed, whether the change succeeds or not. */
-    void notAlone() {
+    @Override
+    public void notAlone() {
         alone = false;
     }
 
     /** Before members are changed: what a majority is, is JRaft's to say until {@link #onMembershipChangeEnded}. */
-    void membersUnsettled() {
+    @Override
+    public void membersUnsettled() {
         readIndexRounds.stop();
     }
 
     /** A change of members has ended, or failed. */
-    void onMembershipChangeEnded() {
+    @Override
+    public void onMembershipChangeEnded() {
         Leadership seen = leadership;
         if (seen.isLeader()) {
             readIndexRounds.leads(seen.term(), replica.steadyMembers());
@@ -359,22 +379,25 @@ final class JRaftGroup implements RaftGroup {
         return configuration != null && configuration.size() == 1 && configuration.contains(self);
     }
 
-    void broken(RaftException error) {
+    @Override
+    public void broken(RaftException error) {
         replica.broken(error);
     }
 
     /** Ends the replica, once. */
-    void fail(Throwable cause) {
+    @Override
+    public void fail(Throwable cause) {
         if (failed.compareAndSet(false, true)) {
             closed = "the replica failed: " + cause.getMessage();
             LOG.error("group {} cannot go on", name(), cause);
             sweep();
-            // Not on JRaft's thread: who ends the process waits for that one.
+            // Not on JRaft's thread, for which the shutdown of the process waits.
             Thread.ofPlatform().name("raft-" + name() + "-failed").start(() -> machine.failed(cause));
         }
     }
 
-    boolean hasFailed() {
+    @Override
+    public boolean hasFailed() {
         return failed.get();
     }
 
@@ -400,7 +423,7 @@ final class JRaftGroup implements RaftGroup {
     void tick() {
         long now = tick + 1;
         tick = now;
-        long readTicks = Math.max(1, config.limits().readTimeoutMillis() / JRaftHost.TICK_MILLIS);
+        long readTicks = Math.max(1, config.limits().readTimeoutMillis() / ApplyWatchdog.TICK_MILLIS);
         for (InFlightRead read : reads) {
             if (now - read.sinceTick > readTicks) {
                 read.fail(new RaftFailure.Busy(
@@ -436,7 +459,8 @@ final class JRaftGroup implements RaftGroup {
         }
     }
 
-    boolean isDiskFull() {
+    @Override
+    public boolean isDiskFull() {
         return room.full() != null;
     }
 
@@ -449,11 +473,13 @@ final class JRaftGroup implements RaftGroup {
     }
 
     /** Answers proposals with {@code reason} until {@link #resume}. */
-    void pause(String reason) {
+    @Override
+    public void pause(String reason) {
         paused = reason;
     }
 
-    void resume() {
+    @Override
+    public void resume() {
         paused = null;
     }
 
@@ -469,10 +495,10 @@ final class JRaftGroup implements RaftGroup {
 
     @Override
     public CompletableFuture<MemberFormats> memberFormats() {
-        return FormatProcessor.ask(host, this);
+        return FormatProcessor.ask(host.port(), this);
     }
 
-    // Figures
+    // Status
 
     @Override
     public Leadership leadership() {
@@ -493,20 +519,20 @@ final class JRaftGroup implements RaftGroup {
         return Stream.concat(config.initialPeers().stream(), members().stream().map(names::placeOf)).toList();
     }
 
-    /** Today's address of a member. */
-    String addressOf(String name) {
+    @Override
+    public String addressOf(String name) {
         return names.addressOf(name);
     }
 
-    /** The name of the member that is at an address, null if there is none. */
-    @Nullable String memberAt(String address) {
+    @Override
+    public @Nullable String memberAt(String address) {
         List<String> members = members();
         String name = names.nameOf(address, members);
         return members.contains(name) ? name : null;
     }
 
-    /** The names of all voting members. */
-    List<String> members() {
+    @Override
+    public List<String> members() {
         Configuration configuration = configuration();
         List<String> peers = new ArrayList<>();
         if (configuration != null) {
@@ -554,7 +580,7 @@ final class JRaftGroup implements RaftGroup {
 
     @Override
     public CompletableFuture<Void> snapshot() {
-        return new SnapshotRequest(replica, adapter, host::work).save();
+        return new SnapshotRequest(replica, adapter, host.workers()).save();
     }
 
     @Override
@@ -595,5 +621,10 @@ final class JRaftGroup implements RaftGroup {
         replica.close();
         sweep();
         onLeaderLost(leadership.term());
+    }
+
+    @Override
+    public void onClosed() {
+        onClosed.accept(this);
     }
 }

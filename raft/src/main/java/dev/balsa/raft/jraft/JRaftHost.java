@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JRaftHost implements RaftHost {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftHost.class);
-    static final int TICK_MILLIS = 100;
     private static final int SENDER_THREADS = 1;
     private static final int SENDER_TASKS_MAX = 1 << 15;
     private static final int IDLE_SECONDS = 10;
@@ -88,8 +87,7 @@ public final class JRaftHost implements RaftHost {
 
     /**
      * @param readLoops loops that read barriers are mostly asked for on: their rounds then start and end there
-     * without a
-     *     hand-over. The caller closes them. Null for none
+     *     without a thread handoff. The caller closes them. Null for none
      * @throws RaftStartException if the address cannot be bound
      */
     public JRaftHost(Listen listen, RpcConfig config, @Nullable EventLoopGroup readLoops) {
@@ -99,13 +97,16 @@ public final class JRaftHost implements RaftHost {
                 SENDER_THREADS, name + "-send", SENDER_TASKS_MAX, true);
         clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name + "-clock-", true));
         clock.setRemoveOnCancelPolicy(true);
-        addressExchange = new AddressExchange(this, book, this::onMembersMoved);
-        port = RpcPort.open(listen, config, readLoops, new BootstrapProcessor(this), new AdmissionProcessor(this),
-                new FullDiskProcessor(this), new AppliedProcessor(this), new FormatProcessor(this), addressExchange);
+        addressExchange = new AddressExchange(this::port, workers, book, this::onMembersMoved);
+        port = RpcPort.open(new Endpoint(listen.host(), listen.port()), config, readLoops,
+                new BootstrapProcessor(this::group), new AdmissionProcessor(this::group),
+                new FullDiskProcessor(this::group), new AppliedProcessor(this::group), new FormatProcessor(this::group),
+                        addressExchange);
         port.addresses(book);
         port.termSource(this::isTerm);
         watch = new StallWatch(name + "-watch", groups);
-        var _ = clock.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = clock.scheduleWithFixedDelay(this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     private static ThreadPoolExecutor pool(String name, int threads) {
@@ -137,14 +138,6 @@ public final class JRaftHost implements RaftHost {
         }
     }
 
-    @Nullable Journal journal() {
-        return journal;
-    }
-
-    @Nullable LogThread logThread() {
-        return logThread;
-    }
-
     /**
      * What the configuration calls the members at its Raft addresses, before groups start: so one that moves is known
      * again.
@@ -162,7 +155,7 @@ public final class JRaftHost implements RaftHost {
      */
     public void requireOwnName(String name) {
         boolean answered = addressExchange.ask(name);
-        port.leave(endpoint(name));
+        port.leave(Endpoints.parse(name));
         if (answered && !port.hasMetItself()) {
             throw new RaftStartException("another node that runs is called " + name + " too: give one of the two"
                     + " another node-name, or stop the other if this one takes its place");
@@ -178,36 +171,25 @@ public final class JRaftHost implements RaftHost {
         book.recall(config.directory(), name);
         directories.add(config.directory());
         addressExchange.joins(name, config.self(), ids.getOrDefault(config.self(), ""));
-        NodeManager.getInstance().addAddress(endpoint(name));
-        var group = new JRaftGroup(this, config.withSelf(name), new MemberNames(book, config, ids), machine);
+        NodeManager.getInstance().addAddress(Endpoints.parse(name));
+        var group = new JRaftGroup(resources(), config.withSelf(name), new MemberNames(book, config, ids), machine,
+                groups::remove);
         group.start();
         groups.add(group);
         return group;
-    }
-
-    static Endpoint endpoint(String address) {
-        int colon = address.lastIndexOf(':');
-        try {
-            return new Endpoint(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-        } catch (IndexOutOfBoundsException | NumberFormatException e) {
-            throw new RaftStartException("'" + address + "' is no Raft address: it must be host:port", e);
-        }
-    }
-
-    FixedThreadsExecutorGroup senders() {
-        return senders;
     }
 
     RpcPort port() {
         return port;
     }
 
-    AddressBook book() {
-        return book;
+    /** Returns what a group that starts now shares with the others. */
+    HostResources resources() {
+        return new HostResources(port, book, workers, senders, journal, logThread);
     }
 
     private void onMembersMoved(List<String> moved) {
-        moved.forEach(name -> port.found(endpoint(name)));
+        moved.forEach(name -> port.found(Endpoints.parse(name)));
         groups.forEach(JRaftGroup::membersMoved);
         if (!moved.isEmpty()) {
             directories.forEach(book::keep);
@@ -226,15 +208,6 @@ public final class JRaftHost implements RaftHost {
     private boolean isTerm(String name, long term) {
         JRaftGroup group = group(name);
         return group != null && group.isTerm(term);
-    }
-
-    /** Runs what may block on a thread that nobody waits for. */
-    void work(Runnable task) {
-        workers.execute(task);
-    }
-
-    void closed(JRaftGroup group) {
-        groups.remove(group);
     }
 
     private void tick() {
@@ -272,7 +245,7 @@ public final class JRaftHost implements RaftHost {
         }
         for (JRaftGroup group : open) {
             group.close();
-            NodeManager.getInstance().removeAddress(endpoint(group.self()));
+            NodeManager.getInstance().removeAddress(Endpoints.parse(group.self()));
         }
         LogThread logs = logThread;
         if (logs != null) {
@@ -285,7 +258,7 @@ public final class JRaftHost implements RaftHost {
         try {
             senders.shutdownGracefully(1, TimeUnit.SECONDS);
         } catch (RuntimeException e) {
-            LOG.warn("the senders did not end", e);
+            LOG.warn("Raft sender threads did not stop in time", e);
         }
     }
 }

@@ -35,7 +35,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftStateMachine.class);
     private static final long NO_TERM = -1;
 
-    private final JRaftGroup group;
+    private final Group group;
     private final StateMachine machine;
     private volatile long appliedIndex;
     private volatile long handedIndex;
@@ -44,7 +44,26 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     private volatile boolean unable;
     private long leadingTerm = NO_TERM;
 
-    JRaftStateMachine(JRaftGroup group, StateMachine machine) {
+    /** The callbacks of the group, on the apply thread of JRaft. */
+    interface Group extends GroupView {
+        void leads(long term);
+
+        void leadsNoLonger();
+
+        String follows(String leader, long term);
+
+        void onLeaderLost(long term);
+
+        void configurationCommitted(Configuration configuration);
+
+        void handed();
+
+        void broken(RaftException error);
+
+        void fail(Throwable cause);
+    }
+
+    JRaftStateMachine(Group group, StateMachine machine) {
         this.group = group;
         this.machine = machine;
     }

@@ -40,8 +40,8 @@ final class Membership {
     /** Committed entries that it may not have heard of as committed: they come with the next entry or heartbeat. */
     private static final long UNHEARD_MAX = 256;
 
-    private final JRaftHost host;
-    private final JRaftGroup group;
+    private final HostResources host;
+    private final Group group;
     private final RaftConfig config;
     private final DesiredMembers policy;
     /** Transfers that wait for the next leader. */
@@ -50,7 +50,18 @@ final class Membership {
     private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean rejoining = new AtomicBoolean();
 
-    Membership(JRaftHost host, JRaftGroup group, RaftConfig config, DesiredMembers policy) {
+    /** The read path of the group, whose quorum a membership change affects. */
+    interface Group extends GroupView {
+        void readIndex(RaftGroup.ReadDone done);
+
+        void notAlone();
+
+        void membersUnsettled();
+
+        void onMembershipChangeEnded();
+    }
+
+    Membership(HostResources host, Group group, RaftConfig config, DesiredMembers policy) {
         this.host = host;
         this.group = group;
         this.config = config;
@@ -64,8 +75,8 @@ final class Membership {
      */
     CompletableFuture<Boolean> transferLeadership(String peer) {
         var result = new CompletableFuture<Boolean>();
-        var to = new PeerId(JRaftHost.endpoint(peer), 0);
-        host.work(() -> {
+        var to = new PeerId(Endpoints.parse(peer), 0);
+        host.workers().execute(() -> {
             Node node = group.node();
             if (node == null || !group.leadership().isLeader()) {
                 result.complete(false);
@@ -101,7 +112,7 @@ final class Membership {
         long begun = System.nanoTime();
         try {
             while (System.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(CATCH_UP_MILLIS_MAX)) {
-                Object answer = host.port().ask(JRaftHost.endpoint(peer), question, CATCH_UP_MILLIS_MAX);
+                Object answer = host.port().ask(Endpoints.parse(peer), question, CATCH_UP_MILLIS_MAX);
                 if (!(answer instanceof ReadIndexResponse response)) {
                     return false;
                 }
@@ -159,7 +170,7 @@ final class Membership {
                 .setPeerId(peer)
                 .build();
         try {
-            Object answer = host.port().ask(JRaftHost.endpoint(peer), request, ADMIT_MILLIS_MAX);
+            Object answer = host.port().ask(Endpoints.parse(peer), request, ADMIT_MILLIS_MAX);
             if (!(answer instanceof AddPeerResponse response) || response.getNewPeersCount() != 1) {
                 throw new IllegalStateException(peer + " cannot be added: " + answer);
             }
@@ -198,7 +209,7 @@ final class Membership {
         if (!rejoining.compareAndSet(false, true)) {
             return;
         }
-        host.work(() -> {
+        host.workers().execute(() -> {
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
             // It may have moved as well: then it has its new address for a name.
             String before = group.members().contains(peer) ? peer : group.memberAt(peer);
@@ -234,8 +245,8 @@ final class Membership {
 
     private CompletableFuture<Void> change(String peer, Consumer<Node> prepare, Change change) {
         var result = new CompletableFuture<Void>();
-        var member = new PeerId(JRaftHost.endpoint(peer), 0);
-        host.work(() -> {
+        var member = new PeerId(Endpoints.parse(peer), 0);
+        host.workers().execute(() -> {
             try {
                 Node node = group.node();
                 if (node == null || !group.leadership().isLeader()) {

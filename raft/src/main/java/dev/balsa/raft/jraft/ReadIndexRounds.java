@@ -38,7 +38,7 @@ final class ReadIndexRounds {
     /** After so long without an answer the other members are asked, too. */
     private static final int TIMEOUT_MILLIS = 3;
 
-    private final JRaftGroup group;
+    private final Group group;
     private final RaftConfig config;
     private final RaftRpc rpc;
     private final EventLoop timer;
@@ -64,7 +64,16 @@ final class ReadIndexRounds {
         }
     }
 
-    ReadIndexRounds(JRaftGroup group, RaftConfig config, RaftRpc rpc) {
+    /** The progress of the group, and the fallback to JRaft's own ReadIndex. */
+    interface Group extends GroupView {
+        long writtenTerm();
+
+        boolean hasHanded(long index);
+
+        void readByJRaft(InFlightRead read);
+    }
+
+    ReadIndexRounds(Group group, RaftConfig config, RaftRpc rpc) {
         this.group = group;
         this.config = config;
         this.rpc = rpc;

@@ -37,11 +37,11 @@ final class RpcPort implements AutoCloseable {
 
     /** @throws RaftStartException if the address cannot be bound */
     static RpcPort open(
-            JRaftHost.Listen listen, RpcConfig config, @Nullable EventLoopGroup readLoops, RpcProcessor<?>... more) {
+            Endpoint listen, RpcConfig config, @Nullable EventLoopGroup readLoops, RpcProcessor<?>... more) {
         RaftRpc rpc = null;
         try {
             rpc = RaftRpc.open(config);
-            RpcServer server = rpc.server(new Endpoint(listen.host(), listen.port()));
+            RpcServer server = rpc.server(listen);
             for (RpcProcessor<?> processor : more) {
                 server.registerProcessor(processor);
             }

@@ -53,7 +53,7 @@ final class SnapshotDownload extends SnapshotCopier {
         this.storage = storage;
         this.options = options;
         int slash = uri.lastIndexOf('/');
-        this.leader = JRaftHost.endpoint(uri.substring(Snapshot.REMOTE_SNAPSHOT_URI_SCHEME.length(), slash));
+        this.leader = Endpoints.parse(uri.substring(Snapshot.REMOTE_SNAPSHOT_URI_SCHEME.length(), slash));
         this.readerId = Long.parseLong(uri.substring(slash + 1));
     }
 
@@ -71,7 +71,7 @@ final class SnapshotDownload extends SnapshotCopier {
             } catch (RemoteFile.TransferException | InterruptedException e) {
                 fail(RaftError.ECANCELED, e);
             } catch (IOException e) {
-                // JRaft closes the replica after EIO, and Replica reopens it when the disk has room.
+                // JRaft closes the replica after EIO, and JRaftReplica reopens it when the disk has room.
                 fail(RaftError.EIO, e);
             } catch (RuntimeException | Error e) {
                 fail(RaftError.EINTERNAL, e);

@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 final class SnapshotRequest {
     private static final int AGAIN_MILLIS = 50;
 
-    private final Replica replica;
+    private final JRaftReplica replica;
     private final JRaftStateMachine machine;
     private final Executor workers;
     private final long index;
     private final CompletableFuture<Void> saved = new CompletableFuture<>();
 
     /** @param workers may be blocked */
-    SnapshotRequest(Replica replica, JRaftStateMachine machine, Executor workers) {
+    SnapshotRequest(JRaftReplica replica, JRaftStateMachine machine, Executor workers) {
         this.replica = replica;
         this.machine = machine;
         this.workers = workers;

@@ -74,7 +74,7 @@ final class DesiredMembersTest {
             cluster.ids = Map.of(moved.address, id);
             moved.restart();
             Member leader = cluster.leader();
-            AddressBook book = Objects.requireNonNull(leader.host).book();
+            AddressBook book = Objects.requireNonNull(leader.host).resources().book();
             await().atMost(TIMEOUT).until(() -> book.lines().stream()
                     .anyMatch(line -> line.contains("/" + moved.address + "/") && line.endsWith("/" + id)));
             // The map may know only where it was, or already where it is.

@@ -77,7 +77,7 @@ final class RaftBenchmark {
         int seconds = Integer.parseInt(arguments[4]);
         int window = Integer.parseInt(arguments[5]);
         int entryBytes = Integer.parseInt(arguments[6]);
-        try (var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", JRaftHost.endpoint(self).getPort()))) {
+        try (var host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Endpoints.parse(self).getPort()))) {
             RaftGroup first = null;
             var machine = new Counting();
             for (int i = 0; i < groupCount; i++) {

@@ -43,7 +43,7 @@ final class SharedLogTest {
 
         Host(String address) {
             Path directory = root.resolve(address.substring(address.indexOf(':') + 1));
-            host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", JRaftHost.endpoint(address).getPort()));
+            host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", Endpoints.parse(address).getPort()));
             host.shareLog(directory);
             for (String name : GROUPS) {
                 var machine = new ListMachine();

@@ -153,8 +153,8 @@ final class SnapshotTest {
                 public void applied(long index) {
                     var _ = group.snapshot().thenAccept(saved::complete);
                     // When both are here, one of them has asked JRaft, which is still busy with this entry.
-                    host.work(workers::arriveAndAwaitAdvance);
-                    host.work(workers::arriveAndAwaitAdvance);
+                    host.resources().workers().execute(workers::arriveAndAwaitAdvance);
+                    host.resources().workers().execute(workers::arriveAndAwaitAdvance);
                     workers.arriveAndAwaitAdvance();
                     written.complete(index);
                 }

@@ -5,9 +5,8 @@ import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.LeaderPreference;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -54,7 +53,7 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
         LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
         ClusterReport report = cluster.again(access, List.of());
         ClusterMap.Node node = report.node(name);
-        String who = ReplicaHealth.name(report, node.id());
+        String who = report.map().name(node.id());
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean news = leading.drain(node, !undo, dryRun);
         if (undo) {

@@ -4,7 +4,7 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.GroupCount;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

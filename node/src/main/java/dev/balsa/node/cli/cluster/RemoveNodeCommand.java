@@ -3,16 +3,17 @@ package dev.balsa.node.cli.cluster;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Copying;
-import dev.balsa.node.cli.remote.MapChange;
 import dev.balsa.node.cli.remote.Polling;
 import dev.balsa.node.cli.remote.ReplicaCount;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.node.cluster.MapChange;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -73,10 +74,10 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
             objection = objection(report, node);
         }
         if (objection != null) {
-            throw new UserError(ReplicaHealth.name(report, node.id()) + " cannot be removed now: " + objection);
+            throw new UserError(report.map().name(node.id()) + " cannot be removed now: " + objection);
         }
         PrintWriter out = spec.commandLine().getOut();
-        String what = ReplicaHealth.name(report, node.id()) + " (" + node.clusterAddress() + ")";
+        String what = report.map().name(node.id()) + " (" + node.clusterAddress() + ")";
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         Map<String, String> zones = ReplicaCount.zones(report);
         if (dryRun) {
@@ -86,8 +87,8 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
             out.flush();
             return 0;
         }
-        ClusterMap map = new MapChange(() -> cluster.report(access), access)
-                .apply(now -> Placement.left(now, node.id(), spread, zones));
+        ClusterMap map = new MetadataClient(() -> cluster.report(access), access)
+                .apply(new MapChange.RemoveNode(node.id(), spread, zones));
         out.println(what + " is removed from the map, which has " + map.nodes().size() + " nodes now. To take it back,"
                 + " start it with an empty directory and 'join'");
         out.flush();

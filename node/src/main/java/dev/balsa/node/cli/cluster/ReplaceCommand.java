@@ -3,14 +3,14 @@ package dev.balsa.node.cli.cluster;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Copying;
-import dev.balsa.node.cli.remote.MapChange;
 import dev.balsa.node.cli.remote.Polling;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.node.client.MetadataClient;
+import dev.balsa.node.cluster.MapChange;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -77,8 +77,8 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or does not"
                 + " answer. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
                 + "', and say this again; nothing has changed"));
-        String names = ReplicaHealth.name(report, leaving.id()) + " (" + leaving.clusterAddress() + ") ";
-        String place = ReplicaHealth.name(report, next.id()) + " (" + next.clusterAddress() + ")";
+        String names = report.map().name(leaving.id()) + " (" + leaving.clusterAddress() + ") ";
+        String place = report.map().name(next.id()) + " (" + next.clusterAddress() + ")";
         if (next.equals(leaving)) {
             throw new UserError(old + " and " + successor + " are the same node");
         }
@@ -93,8 +93,8 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
                     Copying.ofReplicas(report, Placement.replaced(report.map(), leaving.id(), next.id()).groups())));
             return 0;
         }
-        var _ = new MapChange(() -> cluster.again(access, List.of()), access)
-                .apply(map -> Placement.replaced(map, leaving.id(), next.id()));
+        var _ = new MetadataClient(() -> cluster.again(access, List.of()), access)
+                .apply(new MapChange.ReplaceNode(leaving.id(), next.id()));
         say(names + "leaves when " + place + " has all data. To take it back, start it with an empty directory and"
                 + " 'join'");
         if (timeout > 0) {
@@ -107,7 +107,7 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
     /** A node that was taken out does not start again: whatever it has must be elsewhere, too. */
     private static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
         for (ClusterReport.Lead lead : report.leads()) {
-            String name = ReplicaHealth.name(report, leaving.id());
+            String name = report.map().name(leaving.id());
             if (lead.group().members().equals(List.of(leaving.id()))) {
                 throw new UserError(name + " holds the only copy of group " + lead.group().id() + ". First: balsa"
                         + " cluster replicas 3 --wait 600");

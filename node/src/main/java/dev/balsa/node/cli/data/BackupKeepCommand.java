@@ -3,7 +3,7 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.ContinuousBackup;
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import dev.balsa.node.backup.NodeOrigin;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cli.remote.AccessOptions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.SourceAddress;
+import dev.balsa.proxy.config.UserError;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -3,17 +3,22 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.client.IoErrors;
+import dev.balsa.node.client.Json;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -87,7 +92,8 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     }
 
     private void begin(RespClient client) throws IOException {
-        List<RespReply> feeds = ((RespReply.Array) good(client, "BALSA", "FEEDS")).items();
+        List<RespReply> feeds =
+                ((RespReply.Array) good(client, InternalCommand.CONTAINER, InternalCommand.FEEDS.word())).items();
         for (int i = 0; i < feeds.size(); i += 2) {
             read.putIfAbsent(((RespReply.Bulk) feeds.get(i)).text(), ((RespReply.Bulk) feeds.get(i + 1)).text());
         }
@@ -127,9 +133,9 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
             byte[] name = command.size() > 1 ? command.get(1) : new byte[0];
             byte[] like = pattern.getBytes(StandardCharsets.UTF_8);
             if (Glob.matches(like, 0, like.length, name, 0, name.length)) {
-                spec.commandLine().getOut().println(new JsonLine().text("feed", key).text("id", id)
-                        .text("time", Instant.ofEpochMilli(number(fields.get(1))).toString())
-                        .number("db", number(fields.get(3))).words("command", command));
+                spec.commandLine().getOut().println(Json.line(Json.object("feed", key, "id", id,
+                        "time", Instant.ofEpochMilli(number(fields.get(1))).toString(), "db", number(fields.get(3)),
+                        "command", command.stream().map(FeedCommand::textOrBase64).toList())));
             }
             read.put(key, id);
         }
@@ -142,5 +148,13 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
 
     private static long number(RespReply field) {
         return Long.parseLong(((RespReply.Bulk) field).text());
+    }
+
+    private static Object textOrBase64(byte[] word) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(word)).toString();
+        } catch (CharacterCodingException notUtf8) {
+            return Json.object("base64", Base64.getEncoder().encodeToString(word));
+        }
     }
 }

@@ -4,7 +4,7 @@ import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AccessOptions;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.balsa.node.cli.data;
 
 import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

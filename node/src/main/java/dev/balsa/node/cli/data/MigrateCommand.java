@@ -1,10 +1,10 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.parts.Subcommand;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.Migration;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.ScanCopy;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

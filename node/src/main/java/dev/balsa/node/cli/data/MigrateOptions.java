@@ -2,9 +2,9 @@ package dev.balsa.node.cli.data;
 
 import dev.balsa.node.cli.remote.AccessOptions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.migrate.SourceAddress;
+import dev.balsa.proxy.config.UserError;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

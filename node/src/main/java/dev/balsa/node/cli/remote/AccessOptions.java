@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
+import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.tls.Tls;
 import dev.balsa.proxy.tls.TlsConfig;
 import dev.balsa.proxy.tls.TlsConfig.Identity;

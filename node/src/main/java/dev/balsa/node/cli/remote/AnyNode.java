@@ -2,8 +2,8 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -1,11 +1,12 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.PreferredLeaders;
+import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.io.IOException;
@@ -16,28 +17,17 @@ import java.util.function.Supplier;
 /** What leaders and replicas do by themselves, and whether they do. Used by one thread. */
 public final class Balance {
     private final Supplier<ClusterReport> reports;
-    private final SpecChange plan;
+    private final MetadataClient metadata;
 
     public Balance(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
-        this.plan = new SpecChange(reports, access);
+        this.metadata = new MetadataClient(reports, access);
     }
 
-    /** Has it go on, stand still, or hurry once; false: so it is. */
+    /** Switches balancing on or off, or requests it at once. Returns false if that is in force already. */
     public boolean set(PlacementPolicy.Balance next) throws IOException, InterruptedException {
-        for (ClusterReport.Answer answer : reports.get().answers()) {
-            // One that does not know it could not read the first group's log any more.
-            if (answer.report() != null && !answer.report().fields().containsKey("room-bytes")) {
-                throw new UserError(ReplicaHealth.name(reports.get(), answer.node().id())
-                        + " runs an older version, which"
-                        + " cannot follow: upgrade it first");
-            }
-        }
-        if (plan.now().policy().balance() == next) {
-            return false;
-        }
-        var _ = plan.apply(now -> now.with(now.policy().with(next)));
-        return true;
+        ClusterVersions.requireField(reports.get(), "room-bytes", "follow");
+        return metadata.apply(new SpecChange.SetBalance(next), false);
     }
 
     /** What is wished, as the leader of the first group says. */
@@ -68,8 +58,8 @@ public final class Balance {
                     || policy.leaders().containsKey(lead.group().id())
                     || policy.drained().contains(lead.leader().id());
             if (asked && preferred != null && !preferred.equals(lead.leader())) {
-                next.add("group " + lead.group().id() + " goes from " + ReplicaHealth.name(report, lead.leader().id())
-                        + " to " + ReplicaHealth.name(report, preferred.id()) + ", when that is up to date");
+                next.add("group " + lead.group().id() + " goes from " + report.map().name(lead.leader().id())
+                        + " to " + report.map().name(preferred.id()) + ", when that is up to date");
             }
         }
         String byLoad = ofFirstLeader(report, "balance");
@@ -83,7 +73,7 @@ public final class Balance {
         if (!spread.isAll()) {
             for (ClusterReport.Answer answer : report.answers()) {
                 if (answer.report() == null) {
-                    next.add(ReplicaHealth.name(report, answer.node().id()) + " is down: others get its replicas after"
+                    next.add(report.map().name(answer.node().id()) + " is down: others get its replicas after"
                             + " replace-dead-after-seconds, if they have room");
                 }
             }

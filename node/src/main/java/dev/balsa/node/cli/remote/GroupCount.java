@@ -2,13 +2,14 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.node.client.GroupLeader;
+import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.cluster.SlotSpread;
-import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * How many groups a cluster is to have. The first group keeps the wish, and whoever leads that brings it about; here it
- * is written down, and looked after. Used by one thread.
+ * Requests a number of groups, and follows the progress of the controller that carries the request out. Used by one
+ * thread.
  */
 public final class GroupCount {
     private static final int MAX = 1024;
@@ -31,15 +32,15 @@ public final class GroupCount {
 
     private final Supplier<ClusterReport> reports;
     private final SlotOrders orders;
-    private final SpecChange plan;
+    private final MetadataClient metadata;
 
     public GroupCount(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.orders = new SlotOrders(reports, access);
-        this.plan = new SpecChange(reports, access);
+        this.metadata = new MetadataClient(reports, access);
     }
 
-    /** Writes the wish down; false: so many are there. */
+    /** Stores the request. Returns false if the cluster has so many groups. */
     public boolean setDesired(int count) throws IOException, InterruptedException {
         requirePossible(count);
         if (desired(reports.get()) == count) {
@@ -50,7 +51,7 @@ public final class GroupCount {
         if (report.map().groups().size() == count && desired(report) == 0 && moves(report.map(), count).isEmpty()) {
             return false;
         }
-        var _ = plan.apply(now -> now.withGroupCount(count, ids(report.map())));
+        var _ = metadata.apply(new SpecChange.SetGroupCount(count), false);
         return true;
     }
 
@@ -63,7 +64,7 @@ public final class GroupCount {
     /** Has the groups stay as they are. */
     public void cancel() throws IOException, InterruptedException {
         if (desired(reports.get()) != 0) {
-            var _ = plan.apply(ClusterSpec::givenUp);
+            var _ = metadata.apply(new SpecChange.CancelResharding(), false);
         }
     }
 
@@ -99,12 +100,12 @@ public final class GroupCount {
     private ClusterReport able() {
         ClusterReport report = reports.get();
         for (ClusterReport.Answer answer : report.answers()) {
-            String node = ReplicaHealth.name(report, answer.node().id());
+            String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
                 throw new UserError(node + " does not answer, and every node takes part when groups come and go: start"
                         + " it, or take it out with 'balsa cluster remove'");
             }
-            if (!answer.report().fields().containsKey(DESIRED)) {
+            if (!answer.report().has(DESIRED)) {
                 throw new UserError(node + " runs an older version, which cannot follow when groups come and go:"
                         + " upgrade it first");
             }
@@ -179,7 +180,7 @@ public final class GroupCount {
             int groups = report.map().groups().size();
             try {
                 // Not what the nodes say: they may not have heard of the wish.
-                if (plan.now().desired() == 0) {
+                if (metadata.spec().desired() == 0) {
                     return isThere(count);
                 }
                 String now = many(groups) + ", " + orders.left(report.map()) + " slots are on their way";

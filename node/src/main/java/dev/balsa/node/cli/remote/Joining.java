@@ -2,17 +2,18 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.client.UserError;
 import dev.balsa.node.cluster.FirstSlots;
+import dev.balsa.node.cluster.MapChange;
 import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,19 +153,8 @@ public final class Joining {
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         new FirstSlots((int) report.answers().stream().filter(answer -> answer.report() != null)
                 .mapToLong(answer -> answer.report().number("first-groups")).max().orElse(0)).keep(config.dir());
-        ClusterMap map = new MapChange(() -> ClusterReport.ask(address, access), access)
-                .apply(now -> with(now, self, spread));
+        ClusterMap map = new MetadataClient(() -> ClusterReport.ask(address, access), access)
+                .apply(new MapChange.AddNode(self, spread));
         StartMap.keep(config.dir(), map);
-    }
-
-    private static ClusterMap with(ClusterMap map, ClusterMap.Node self, PlacementPolicy.Spread spread) {
-        for (ClusterMap.Node node : map.nodes()) {
-            if (node.raftAddress().equals(self.raftAddress()) && !node.id().equals(self.id())) {
-                throw new UserError("the cluster has a member at " + node.raftAddress()
-                        + " already. If its data are lost, remove it first: balsa cluster remove "
-                        + node.clusterAddress());
-            }
-        }
-        return Placement.joined(map, self, spread);
     }
 }

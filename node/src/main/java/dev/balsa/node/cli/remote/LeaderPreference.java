@@ -1,84 +1,57 @@
 package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
-import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.node.client.MetadataClient;
+import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Who is to lead which group. The first group keeps the wish, and whoever leads a group follows it, also after the next
- * failover. Used by one thread.
+ * Sets which node leads which group. The preference is part of the cluster spec, so it outlasts a failover. Used by one
+ * thread.
  */
 public final class LeaderPreference {
     private final Supplier<ClusterReport> reports;
-    private final SpecChange plan;
+    private final MetadataClient metadata;
 
     public LeaderPreference(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
-        this.plan = new SpecChange(reports, access);
+        this.metadata = new MetadataClient(reports, access);
     }
 
     /**
      * Has a node lead nothing, or lead again.
      *
      * @param dryRun only asks whether it can be
-     * @return false: so it is wished already
+     * @return false if the preference is in force already
      */
     public boolean drain(ClusterMap.Node node, boolean is, boolean dryRun) throws IOException, InterruptedException {
-        return change(dryRun, policy -> {
-            if (is) {
-                requireOthers(policy.drain(node.id(), true));
-            }
-            return policy.drain(node.id(), is);
-        });
-    }
-
-    private void requireOthers(PlacementPolicy policy) {
-        ClusterReport report = reports.get();
-        for (ClusterMap.Group group : report.map().groups()) {
-            if (policy.drained().containsAll(group.members())) {
-                throw new UserError(group.members().size() == 1 ? "it is the only node: nobody else could lead"
-                        : "nobody would be left to lead group " + group.id() + ": "
-                                + names(report, group.members()) + " would all be drained. Have one lead again first:"
-                                + " balsa cluster drain NODE --undo");
-            }
-        }
-    }
-
-    private static String names(ClusterReport report, List<String> ids) {
-        return ids.stream().map(id -> ReplicaHealth.name(report, id)).collect(Collectors.joining(", "));
+        return change(new SpecChange.Drain(node, is), dryRun);
     }
 
     /** Has a node lead a group from now on; as {@link #drain}. */
     public boolean lead(int group, ClusterMap.Node node, boolean dryRun) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
         ClusterMap.Group row = group(report.map(), group);
-        String name = ReplicaHealth.name(report, node.id());
+        String name = report.map().name(node.id());
         if (!row.members().contains(node.id())) {
             throw new UserError(name + " has no replica of group " + group + ", which is on "
-                    + names(report, row.members()));
+                    + report.map().names(row.members()));
         }
-        return change(dryRun, policy -> {
-            if (policy.drained().contains(node.id())) {
-                throw new UserError(name + " is drained and leads nothing. Have it lead again first: balsa cluster"
-                        + " drain " + node.clusterAddress() + " --undo");
-            }
-            return policy.lead(group, node.id());
-        });
+        return change(new SpecChange.PreferLeader(group, node), dryRun);
     }
 
     /** Lets the cluster choose who leads a group; as {@link #drain}. */
     public boolean leadByChoice(int group, boolean dryRun) throws IOException, InterruptedException {
         group(reports.get().map(), group);
-        return change(dryRun, policy -> policy.lead(group, null));
+        return change(new SpecChange.PreferLeader(group, null), dryRun);
     }
 
     /** @throws UserError if there is none of that number */
@@ -92,28 +65,9 @@ public final class LeaderPreference {
         return group;
     }
 
-    private boolean change(boolean dryRun, UnaryOperator<PlacementPolicy> change)
-            throws IOException, InterruptedException {
-        requireNewNodes(reports.get());
-        PlacementPolicy now = plan.now().policy();
-        if (change.apply(now).equals(now)) {
-            return false;
-        }
-        if (!dryRun) {
-            var _ = plan.apply(before -> before.with(change.apply(before.policy())));
-        }
-        return true;
-    }
-
-    /** One that does not know of wishes could not read them. */
-    private static void requireNewNodes(ClusterReport report) {
-        for (ClusterReport.Answer answer : report.answers()) {
-            if (answer.report() != null && !answer.report().fields().containsKey("wishes")) {
-                throw new UserError(ReplicaHealth.name(report, answer.node().id())
-                        + " runs an older version, which cannot"
-                        + " read such wishes: upgrade it first");
-            }
-        }
+    private boolean change(SpecChange change, boolean dryRun) throws IOException, InterruptedException {
+        ClusterVersions.requireField(reports.get(), "wishes", "read such wishes");
+        return metadata.apply(change, dryRun);
     }
 
     /** The groups that a node leads now. */

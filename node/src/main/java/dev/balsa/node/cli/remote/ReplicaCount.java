@@ -2,13 +2,15 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.NodeReport;
-import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
+import dev.balsa.node.client.MetadataClient;
+import dev.balsa.node.cluster.MapChange;
 import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.SpecChange;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,13 +22,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * How many nodes have a replica of each group. The first group keeps the wish, and whoever leads that says which nodes
- * it shall be. Used by one thread.
+ * Sets how many nodes have a replica of each group. The placement controller chooses the nodes. Used by one thread.
  */
 public final class ReplicaCount {
     private final ConnectOptions access;
     private final Reports reports;
-    private final SpecChange plan;
+    private final MetadataClient metadata;
 
     /** Asks all nodes. */
     @FunctionalInterface
@@ -38,7 +39,7 @@ public final class ReplicaCount {
     public ReplicaCount(Reports reports, ConnectOptions access) {
         this.access = access;
         this.reports = reports;
-        this.plan = new SpecChange(this::report, access);
+        this.metadata = new MetadataClient(this::report, access);
     }
 
     private ClusterReport report() {
@@ -67,12 +68,12 @@ public final class ReplicaCount {
         }
         GroupCount.requireCapacity(report.map().groups().size(), report.map().nodes().size(), next);
         for (ClusterReport.Answer answer : report.answers()) {
-            String node = ReplicaHealth.name(report, answer.node().id());
+            String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
                 throw new UserError(node + " does not answer, and its replicas may have to move: start it, or take it"
                         + " out with 'balsa cluster remove'");
             }
-            if (!answer.report().fields().containsKey("zone")) {
+            if (!answer.report().has("zone")) {
                 throw new UserError(node + " runs an older version, which cannot follow: upgrade it first");
             }
             NodeReport settings = answer.extraReport(0);
@@ -83,7 +84,7 @@ public final class ReplicaCount {
                         + " group. Say which one: balsa cluster replicas " + next.replicas() + " --whole NODE");
             }
         }
-        ClusterSpec now = plan.now();
+        ClusterSpec now = metadata.spec();
         if (!now.isDone() || new SlotOrders(this::report, access).left(report.map()) > 0) {
             throw new UserError("groups or slots are moving now: wait for the end, or end it with"
                     + " 'balsa cluster cancel'");
@@ -121,20 +122,19 @@ public final class ReplicaCount {
     }
 
     private static String names(ClusterReport report, Set<String> ids) {
-        return ids.stream().map(id -> ReplicaHealth.name(report, id)).sorted().collect(Collectors.joining(", "));
+        return ids.stream().map(id -> report.map().name(id)).sorted().collect(Collectors.joining(", "));
     }
 
-    /** Writes the wish down; false: so it is. */
+    /** Stores the request. Returns false if it is in force already. */
     public boolean setDesired(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
-        if (plan.now().policy().spread().equals(next) && notThere(report, next).isEmpty()) {
+        if (metadata.spec().policy().spread().equals(next) && notThere(report, next).isEmpty()) {
             return false;
         }
-        var _ = plan.apply(now -> now.with(now.policy().with(next)));
+        var _ = metadata.apply(new SpecChange.SetReplicas(next), false);
         if (next.isAll()) {
-            // Nobody looks after that: every node follows the map.
-            var _ = new MapChange(this::report, access).apply(map ->
-                    new ClusterMap(map.epoch(), map.nodes(), Placement.of(map, next, Map.of())));
+            // The placement controller is idle from now on.
+            var _ = metadata.apply(new MapChange.ReplicateEverywhere());
         }
         return true;
     }

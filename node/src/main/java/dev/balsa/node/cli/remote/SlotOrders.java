@@ -2,8 +2,10 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
+import dev.balsa.node.client.GroupLeader;
 import dev.balsa.node.cluster.SlotReport;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -139,8 +141,6 @@ public final class SlotOrders {
     }
 
     private RespReply ask(ClusterMap.Group group, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("BALSA", "SLOTS"));
-        command.addAll(List.of(words));
-        return new GroupLeader(group.id(), reports, access).ask(command.toArray(String[]::new));
+        return new GroupLeader(group.id(), reports, access).ask(InternalCommand.SLOTS.array(List.of(words)));
     }
 }

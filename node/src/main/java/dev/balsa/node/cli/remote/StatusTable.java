@@ -3,8 +3,8 @@ package dev.balsa.node.cli.remote;
 import static dev.balsa.node.cli.remote.TextTable.text;
 
 import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.NodeReport;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

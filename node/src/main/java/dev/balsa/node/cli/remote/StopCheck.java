@@ -2,11 +2,13 @@ package dev.balsa.node.cli.remote;
 
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.client.NodeReport;
+import dev.balsa.node.client.GroupLeader;
 import dev.balsa.node.client.ReplicaHealth;
-import dev.balsa.node.client.UserError;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,13 +81,13 @@ public final class StopCheck {
         if (lease != null && !lease.granted()) {
             report = reports.get();
             if (!isBack(report, lease)) {
-                return ReplicaHealth.name(report, lease.holder()) + " was told " + (lease.now() - lease.since()) / 1000
+                return report.map().name(lease.holder()) + " was told " + (lease.now() - lease.since()) / 1000
                         + " s ago that it may stop. Ask again when it is back and up to date, or in "
                         + Math.max(1, (lease.until() - lease.now() + 999) / 1000) + " s";
             }
             lease = lease(node, LEASE_MILLIS, lease.since());
             if (lease != null && !lease.granted()) {
-                return ReplicaHealth.name(report, lease.holder()) + " was just told that it may stop";
+                return report.map().name(lease.holder()) + " was just told that it may stop";
             }
         }
         String objection = ReplicaHealth.objection(reports.get(), node);
@@ -111,7 +113,7 @@ public final class StopCheck {
     private @Nullable Lease lease(ClusterMap.Node node, int millis, long over)
             throws IOException, InterruptedException {
         try {
-            return Lease.of(first.ask("BALSA", "LEASE", node.id(), Integer.toString(millis), Long.toString(over)));
+            return Lease.of(first.ask(InternalCommand.RESTART_LEASE.array(node.id(), millis, over)));
         } catch (UserError e) {
             if (!String.valueOf(e.getMessage()).startsWith("ERR unknown")) {
                 throw e;

@@ -4,7 +4,8 @@ import static dev.balsa.node.cli.remote.TextTable.number;
 import static dev.balsa.node.cli.remote.TextTable.text;
 
 import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.NodeReport;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,8 +21,9 @@ import java.util.function.LongBinaryOperator;
 /** A cluster at a glance: how much is asked, where it is served, what takes memory, what was slow, what happened. */
 public final class TopTable {
     /** What each node is asked beside its status. */
-    public static final List<List<String>> QUESTIONS = List.of(List.of("BALSA", "HISTORY", "600"),
-            List.of("BALSA", "KEYS", "100"), List.of("BALSA", "SLOW", "5"), List.of("BALSA", "EVENTS", "5"));
+    public static final List<List<String>> QUESTIONS = List.of(List.of(InternalCommand.CONTAINER, "HISTORY", "600"),
+            List.of(InternalCommand.CONTAINER, "KEYS", "100"), List.of(InternalCommand.CONTAINER, "SLOW", "5"),
+            List.of(InternalCommand.CONTAINER, "EVENTS", "5"));
     private static final int HISTORY = 0;
     private static final int KEYS = 1;
     private static final int SLOW = 2;

@@ -16,6 +16,7 @@ import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -27,7 +28,8 @@ import java.nio.ByteBuffer;
  * State Machine Approach", 1990). Leaders, followers and offline exports all use this one loop.
  *
  * <p>The new state depends only on the old state, the entry and its term: time and randomness come from the entry's
- * header. Whatever differs between replicas, such as clients, clocks and statistics, belongs to the {@link OutcomeSink}.
+ * header. Whatever differs between replicas, such as clients, clocks and statistics, belongs to the {@link
+ * OutcomeSink}.
  */
 public final class EntryApplier {
     private static final String READ_ONLY = "READONLY You can't write against a read only replica.";
@@ -169,8 +171,8 @@ public final class EntryApplier {
     /** Whether the command is a client's write, which a group refuses while it replicates a Redis server. */
     private static boolean changesData(Command command) {
         CommandSpec spec = command.spec();
-        boolean internal = spec.name().startsWith("balsa|");
-        return spec.isWrite() && (!internal || spec.name().startsWith("balsa|exec") || isScriptWrite(spec));
+        boolean internal = InternalCommand.isInternal(spec.name());
+        return spec.isWrite() && (!internal || InternalCommand.isExec(spec.name()) || isScriptWrite(spec));
     }
 
     /** Whether the command runs a script or a function that may write. */

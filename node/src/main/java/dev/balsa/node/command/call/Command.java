@@ -1,6 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public record Command(
 
     /** Whether it is a client's command that changes whole databases, scripts or functions. */
     public boolean writesWithoutKeys() {
-        return spec.isWrite() && spec.keySpecs().isEmpty() && !spec.name().startsWith("balsa|");
+        return spec.isWrite() && spec.keySpecs().isEmpty() && !InternalCommand.isInternal(spec.name());
     }
 
     /** The body of commands that are not run against a keyspace. */

@@ -1,6 +1,7 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.node.state.LongCommand;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,10 @@ public final class CommandParts {
      *     part, or what is to be run is not there, because the leader changed in between
      */
     public static boolean take(LongCommand state, Args args) {
-        if (args.count() < 3 || !args.is(0, "BALSA")) {
+        if (args.count() < 3 || !args.is(0, InternalCommand.CONTAINER)) {
             return true;
         }
-        if (args.is(1, "PART")) {
+        if (InternalCommand.PART.is(args)) {
             long id = Long.parseLong(args.text(2));
             int offset = Integer.parseInt(args.text(4));
             if (offset == 0) {
@@ -38,7 +39,7 @@ public final class CommandParts {
             state.add(id, offset, args.array(), args.offset(5), args.length(5));
             return false;
         }
-        return !args.is(1, "RUN") || whole(state.take(Long.parseLong(args.text(2))), args);
+        return !InternalCommand.RUN_PARTS.is(args) || whole(state.take(Long.parseLong(args.text(2))), args);
     }
 
     private static boolean whole(LongCommand.@Nullable Bytes text, Args args) {
@@ -53,6 +54,6 @@ public final class CommandParts {
 
     /** The command that runs what has come in parts. */
     public static Args lastWord(long id) {
-        return Args.of("BALSA", "RUN", Long.toString(id));
+        return InternalCommand.RUN_PARTS.args(id);
     }
 }

@@ -4,7 +4,11 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages.Prepare;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommandSlots {
     /** The group runs the command. */
     public static final int HERE = -1;
-
-    /** Where BALSA LEND says what it wants; the number of watched keys follows. */
-    public static final int PREPARE_KIND_AT = 6;
-    private static final int SLOT_SHIFT = 33;
 
     private CommandSlots() {}
 
@@ -75,24 +75,25 @@ public final class CommandSlots {
         if (command == null) {
             return;
         }
+        switch (InternalCommand.named(command.spec().name())) {
+            case WATCH -> ofKeys(args, 2, to);
+            case WITHOUT_MEMORY, STREAM_IDS -> find(commands, RequestBytes.slice(args, 2, args.count()), to);
+            case TXN_PREPARE -> ofPrepare(args, to);
+            case TXN_COMMIT, TXN_COMMIT_FREE -> ofCommit(commands, args, to);
+            case SLOTS -> ofFence(args, to);
+            case EXEC, EXEC_FREE, EXEC_READ -> ofTransaction(commands, args, to);
+            case null, default -> ofClientCommand(command, args, to);
+        }
+    }
+
+    private static void ofClientCommand(Command command, Args args, Sink to) {
         switch (command.spec().name()) {
-            case "balsa|watch" -> ofKeys(args, 2, to);
-            case "balsa|full", "balsa|xfrom" -> find(commands, CommitRequest.tail(args, 2), to);
-            case "balsa|lend" -> ofPrepare(args, to);
-            case "balsa|settle", "balsa|settlefree" -> ofCommit(commands, args, to);
-            case "balsa|slots" -> ofFence(args, to);
             case "scan" -> to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE
-                    : (int) (Scan.cursor(args, 1) >>> SLOT_SHIFT) & (Slots.COUNT - 1));
+                    : Slots.ofCursor(Scan.cursor(args, 1)));
             case "sort", "sort_ro" -> ofSort(command, args, to);
             case "keys", "dbsize", "randomkey" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
-            default -> {
-                if (Transaction.isOne(command.spec())) {
-                    ofTransaction(commands, args, to);
-                } else {
-                    ofCommand(command, args, to);
-                }
-            }
+            default -> ofCommand(command, args, to);
         }
     }
 
@@ -134,20 +135,13 @@ public final class CommandSlots {
     // -- keys on loan ---------------------------------------------------------------------------------------------
 
     private static void ofPrepare(Args args, Sink to) {
-        int from = firstPreparedKey(args);
+        int from = Prepare.firstKey(args);
         if (from > 0) {
             ofKeys(args, from, to);
-            if (args.is(PREPARE_KIND_AT, "ALL")) {
+            if (args.is(Prepare.SCOPE_AT, "ALL")) {
                 to.emptied();
             }
         }
-    }
-
-    /** Where the keys of BALSA LEND begin that are to be lent; 0: it is malformed. */
-    public static int firstPreparedKey(Args args) {
-        long watched = args.count() > PREPARE_KIND_AT + 1 ? args.number(PREPARE_KIND_AT + 1) : -1;
-        long from = PREPARE_KIND_AT + 2 + watched * 3;
-        return watched < 0 || watched > args.count() || from > args.count() ? 0 : (int) from;
     }
 
     /** Those of the command inside that this group holds itself. */

@@ -4,6 +4,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.WatchMarks;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public final class Transaction {
 
     /** Whether a command of an entry is a transaction. */
     public static boolean isOne(CommandSpec spec) {
-        return spec.name().startsWith("balsa|exec");
+        return InternalCommand.isExec(spec.name());
     }
 
     /** Begins to read; false if it is none that a front would make. {@code args} must stay as they are. */
@@ -121,7 +122,8 @@ public final class Transaction {
         if (command == null || command.isServedElsewhere() || !command.spec().accepts(args.count())) {
             return null;
         }
-        boolean inside = command.spec().name().startsWith("balsa|") && !command.spec().name().startsWith("balsa|as");
+        boolean inside = InternalCommand.isInternal(command.spec().name())
+                && !command.spec().name().startsWith(InternalCommand.AS_USER.fullName());
         boolean fits = command.spec().isReadOnly() || !reads && command.spec().isWrite();
         return fits && !inside ? command : null;
     }

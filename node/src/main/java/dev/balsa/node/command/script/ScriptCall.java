@@ -9,6 +9,7 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.SpecTable;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
@@ -87,7 +88,7 @@ final class ScriptCall {
         boolean as72 = run.scripting().isAs72();
         boolean tests = as72
                 && (command.spec().name().equals("debug|protocol") || command.spec().name().equals("debug|sleep"));
-        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || command.spec().name().startsWith("balsa|")
+        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests || InternalCommand.isInternal(command.spec().name())
                 || command.isServedElsewhere() && !isServed(command) && !(as72 && asksNode(command))
                 || !as72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";

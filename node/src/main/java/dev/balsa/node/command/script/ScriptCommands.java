@@ -21,6 +21,7 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import java.util.Locale;
@@ -185,7 +186,7 @@ public final class ScriptCommands {
     }
 
     private static boolean isOfClient(Command command) {
-        return command.runsScript() && !command.spec().name().startsWith("balsa|");
+        return command.runsScript() && !InternalCommand.isInternal(command.spec().name());
     }
 
     private static Args tail(Args args, int from) {

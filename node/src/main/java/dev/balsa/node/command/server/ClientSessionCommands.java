@@ -10,24 +10,17 @@ import dev.balsa.node.command.call.Row;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SessionTable;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.internal.SessionMessages;
+import dev.balsa.proto.internal.SessionMessages.Recovered;
+import dev.balsa.proto.internal.SessionMessages.Verb;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.SequencedMap;
 
-/*
- * What a front's link says to a group whose writes it numbers, which Senders explains:
- *
- *     BALSA SENDER OPEN id protocol     OK
- *     BALSA SENDER OPENONE id protocol  OK; the link has one write at a time
- *     BALSA SENDER HEARD id number      OK; replies up to this one need not be kept
- *     BALSA SENDER RESUME id from       forgotten, then number and reply (nil: not kept) of each write that has run
- *                                       from this number on; nil: nothing is known of the sender
- */
-
-/** How fronts number their writes. Stateless. */
+/** Executes the {@link SessionMessages} in the state machine. {@link SessionTable} explains the protocol. */
 final class ClientSessionCommands {
     /** A subcommand of BALSA. */
     static final Row SESSION = write("sender", 5, ClientSessionCommands::session, NOSCRIPT, NO_MULTI).of("server")
@@ -43,30 +36,27 @@ final class ClientSessionCommands {
         ReplicaState state = call.state();
         if (id == 0 || id == Long.MIN_VALUE || number < 0) {
             call.reply().error(CommandError.SYNTAX);
-        } else if (args.is(2, "OPEN") || args.is(2, "OPENONE")) {
+        } else if (Verb.opens(args)) {
             if (state.sessions().open(id, number == 3 ? 3 : 2, state.keyspace().logMillis())) {
-                if (args.is(2, "OPENONE")) {
+                if (Verb.OPEN_SERIAL.is(args)) {
                     Objects.requireNonNull(state.sessions().find(id)).oneAtATime();
                 }
                 call.reply().ok();
             } else {
                 call.reply().error("ERR there was a sender with this id");
             }
-        } else if (args.is(2, "HEARD")) {
+        } else if (Verb.ACKNOWLEDGE.is(args)) {
             SessionTable.Session sender = state.sessions().find(id);
             if (sender != null) {
                 sender.acknowledge(number);
             }
             call.reply().ok();
-        } else if (args.is(2, "RESUME")) {
+        } else if (Verb.RECOVER.is(args)) {
             resume(call, id, number);
         } else {
             call.reply().error(CommandError.SYNTAX);
         }
     }
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Ran(long number, byte @Nullable [] reply) {}
 
     private static void resume(Call call, long id, long from) {
         ReplicaState state = call.state();
@@ -74,22 +64,13 @@ final class ClientSessionCommands {
         for (long waiter : senders.waitersOf(id)) {
             state.waiters().end(waiter, Waiters.End.GONE);
         }
-        List<Ran> all = new ArrayList<>();
+        SequencedMap<Long, Optional<byte[]>> replies = new LinkedHashMap<>();
         long forgotten = senders.resume(id, from, state.keyspace().logMillis(),
-                (number, reply) -> all.add(new Ran(number, reply)));
+                (number, reply) -> replies.put(number, Optional.ofNullable(reply)));
         if (forgotten < 0) {
             call.reply().nilArray();
             return;
         }
-        call.reply().array(1 + 2L * all.size());
-        call.reply().integer(forgotten);
-        for (Ran one : all) {
-            call.reply().integer(one.number);
-            if (one.reply == null) {
-                call.reply().nil();
-            } else {
-                call.reply().bulk(one.reply);
-            }
-        }
+        new Recovered(forgotten, replies).encode(call.reply());
     }
 }

@@ -1,11 +1,10 @@
 package dev.balsa.node.command.server;
 
-import static dev.balsa.node.command.call.CommitRequest.VALUE_WORDS;
-import static dev.balsa.node.command.call.CommitRequest.number;
+import static dev.balsa.proto.internal.TransactionMessages.VALUE_WORDS;
+import static dev.balsa.proto.internal.TransactionMessages.number;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Transaction;
@@ -16,8 +15,10 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.RemoteKeys;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
-import dev.balsa.node.state.TransactionTable.Change;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages.Change;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.ArrayList;
@@ -91,7 +92,8 @@ final class CrossGroupExecution {
             remoteKeys.end();
             state.keyspace().changes(null);
             takeOut(null);
-            before.forEach(one -> put(state.keyspace().database(one.database()), one.key(), one.deadlineMillis(), one.value()));
+            before.forEach(one -> put(state.keyspace().database(one.database()), one.key(), one.expireAtMillis(),
+                    one.value()));
             state.slots().visited(new BitSet());
             state.keyspace().changes(noted);
         }
@@ -111,7 +113,8 @@ final class CrossGroupExecution {
     private void runInside(Args words) {
         Command command = call.context().commands().find(words);
         String name = command == null ? "" : command.spec().name();
-        boolean inside = name.startsWith("balsa|") && !name.startsWith("balsa|exec") && !name.startsWith("balsa|as");
+        boolean inside = InternalCommand.isInternal(name) && !InternalCommand.isExec(name)
+                && !name.startsWith(InternalCommand.AS_USER.fullName());
         if (command == null || inside || command.isServedElsewhere() || !command.spec().accepts(words.count())) {
             call.reply().error("ERR '" + words.text(0) + "' cannot run with keys of several groups");
         } else {
@@ -129,7 +132,7 @@ final class CrossGroupExecution {
         }
         Args words = commitRequest.command();
         Transaction transaction = new Transaction();
-        if (!words.is(0, "BALSA")) {
+        if (!words.is(0, InternalCommand.CONTAINER)) {
             repeat(call.databaseIndex(), words, commands);
         } else if (transaction.open(words, state.keyspace().databases()) && transaction.isUnchanged(state)) {
             for (Args inner = new Args(); transaction.next(inner); ) {

@@ -1,17 +1,15 @@
 package dev.balsa.node.command.server;
 
-import static dev.balsa.node.command.call.CommitRequest.VALUE_WORDS;
-import static dev.balsa.node.command.call.CommitRequest.number;
 import static dev.balsa.node.command.call.Row.read;
 import static dev.balsa.node.command.call.Row.write;
 import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+import static dev.balsa.proto.internal.TransactionMessages.VALUE_WORDS;
+import static dev.balsa.proto.internal.TransactionMessages.number;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.command.call.CommandSlots;
-import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
@@ -21,36 +19,23 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.TransactionTable;
-import dev.balsa.node.state.TransactionTable.Change;
 import dev.balsa.node.state.TransactionTable.Outcome;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.ErrorCode;
+import dev.balsa.proto.internal.TransactionMessages;
+import dev.balsa.proto.internal.TransactionMessages.Change;
+import dev.balsa.proto.internal.TransactionMessages.Prepare;
+import dev.balsa.proto.internal.TransactionMessages.Scope;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespArrays;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/*
- * A command whose keys belong to several groups, as Loans explains:
- *
- *     to each lender  BALSA LEND id home most patience kind watched (database key mark) * watched key ...
- *                         (database key deadline value) of what is there; nil: a watched key has changed. Kind is
- *                         VALUES, NAMES (no value is needed) or ALL (the whole group, and the values of these keys)
- *                     BALSA PEEK command ...     a read of a group that is lent as a whole
- *     to the home     BALSA SETTLE, as Settlement shows it
- *                         the command's reply, and (lender database key deadline value) of each lent key that it has
- *                         changed; an empty value: it is gone. SETTLEFREE: the command needs no memory
- *     to each lender  BALSA RETURN id (database key deadline value) ...        1, or 0: it has them back already
- *     to the home     BALSA OUTCOME id [began]   as SETTLE has replied; nil: the command has not run, and never will
- *                     BALSA SETTLED [UNHEARD] id ...     all is back at the lenders; replies the log's time
- *
- * `began` is that time, from before the first LEND. Where a group cannot do it the error is NOLOAN, and nothing has
- * happened. With the error TOOLARGE the keys are lent all the same: no state depends on how long a dump is.
- */
-
-/** How a command runs whose keys belong to several groups. Stateless. */
+/** Executes the {@link TransactionMessages} in the state machine. {@link TransactionTable} explains the protocol. */
 final class TwoPhaseCommitCommands {
     static final Row PREPARE = write("lend", -8, call -> run(call, TwoPhaseCommitCommands::prepare), NOSCRIPT, NO_MULTI)
             .of("server")
@@ -79,8 +64,6 @@ final class TwoPhaseCommitCommands {
             .of("server").internal().requires(Feature.TRANSACTIONS)
             .doc("7.2.0", "O(N), N = commands", "Forgets commands whose keys are all back.");
 
-    private static final String NOLOAN = "NOLOAN ";
-
     private TwoPhaseCommitCommands() {}
 
     private static void run(Call call, Command.Body body) {
@@ -95,21 +78,18 @@ final class TwoPhaseCommitCommands {
         return number(call.args(), 2, Long.MAX_VALUE);
     }
 
-    // -- the lender -----------------------------------------------------------------------------------------------
+    // -- participant ----------------------------------------------------------------------------------------------
 
     private static void prepare(Call call) {
         Args args = call.args();
         ReplicaState state = call.state();
-        long id = id(call);
-        var terms = new TransactionTable.Terms((int) number(args, 3, Integer.MAX_VALUE),
-                (int) number(args, 5, Integer.MAX_VALUE));
-        int most = (int) number(args, 4, Integer.MAX_VALUE);
-        int from = CommandSlots.firstPreparedKey(args);
+        Prepare prepare = Prepare.decode(args);
+        int from = Prepare.firstKey(args);
         if (from == 0) {
             throw new IllegalArgumentException("malformed loan");
         }
         if (state.source().isFollowed()) {
-            call.reply().error(NOLOAN + "the cluster follows another server");
+            call.reply().error(ErrorCode.NO_TRANSACTIONS.line("the cluster follows another server"));
             return;
         }
         if (!areUnchanged(args, from, state)) {
@@ -117,14 +97,15 @@ final class TwoPhaseCommitCommands {
             return;
         }
         BitSet slots = new BitSet();
-        slots.set(0, TransactionTable.WHOLE + 1, args.is(CommandSlots.PREPARE_KIND_AT, "ALL"));
+        slots.set(0, TransactionTable.WHOLE + 1, prepare.scope() == Scope.ALL);
         for (int i = from; i < args.count(); i++) {
             slots.set(Slots.slot(args, i));
         }
-        if (!state.transactions().prepare(id, terms, slots)) {
+        var terms = new TransactionTable.Terms(prepare.coordinator(), prepare.timeoutMillis());
+        if (!state.transactions().prepare(prepare.id(), terms, slots)) {
             call.reply().error("TRYAGAIN the keys are lent");
         } else {
-            replyValues(call, args.is(CommandSlots.PREPARE_KIND_AT, "NAMES") ? args.count() : from, most);
+            replyValues(call, prepare.scope() == Scope.NAMES ? args.count() : from, prepare.maxBytes());
         }
     }
 
@@ -144,7 +125,7 @@ final class TwoPhaseCommitCommands {
                 byte[] value = DumpPayload.dump(database, ref, left);
                 if (value == null || value.length > left) {
                     reply.truncate(mark);
-                    reply.error("TOOLARGE " + RemoteKeyRules.tooLarge(args.copy(i), left));
+                    reply.error(ErrorCode.TOO_LARGE.line(RemoteKeyRules.tooLarge(args.copy(i), left)));
                     return;
                 }
                 left -= value.length;
@@ -159,7 +140,7 @@ final class TwoPhaseCommitCommands {
     }
 
     private static void peek(Call call) {
-        Args words = CommitRequest.tail(call.args(), 2);
+        Args words = RequestBytes.slice(call.args(), 2, call.args().count());
         Command command = Transaction.find(call.context().commands(), words, true);
         if (command == null) {
             call.reply().error("ERR '" + words.text(0) + "' is no read");
@@ -171,7 +152,7 @@ final class TwoPhaseCommitCommands {
     /** The watchers stay: their client leaves when all is over. */
     private static boolean areUnchanged(Args args, int to, ReplicaState state) {
         boolean unchanged = true;
-        for (int i = CommandSlots.PREPARE_KIND_AT + 2; i < to; i += 3) {
+        for (int i = Prepare.MARKS_AT; i < to; i += 3) {
             int database = (int) number(args, i, state.keyspace().databases() - 1L);
             long mark = number(args, i + 2, Long.MAX_VALUE);
             unchanged &= state.marks().holds(database, args.array(), args.offset(i + 1), args.length(i + 1), mark,
@@ -204,7 +185,7 @@ final class TwoPhaseCommitCommands {
         call.reply().integer(1);
     }
 
-    /** Runs here, too, what the home has done to whole databases; its client has the reply. */
+    /** Repeats a command on whole databases that the coordinator has run, and discards its reply. */
     private static void repeat(Call call, int database, byte[] text) {
         Args words = new Args();
         boolean decoded = RespArrays.decode(text, 0, text.length, words) == text.length;
@@ -216,7 +197,7 @@ final class TwoPhaseCommitCommands {
         }
     }
 
-    // -- the home -------------------------------------------------------------------------------------------------
+    // -- coordinator ----------------------------------------------------------------------------------------------
 
     private static void commit(Call call) {
         Args args = call.args();
@@ -231,13 +212,13 @@ final class TwoPhaseCommitCommands {
                 && state.slots().coming().intersects(commitRequest.slots());
         if (mixed || state.source().isFollowed() || state.slots().isEnded()
                 || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
-            call.reply().error("VOID the keys were given back");
+            call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
             return;
         }
         call.reply().protocol(protocol).array(2);
         Outcome outcome = new CrossGroupExecution(call, commitRequest).run();
         transactions.commit(id, outcome);
-        reply(call.reply(), outcome.changes());
+        Change.encode(outcome.changes(), call.reply());
     }
 
     private static void outcome(Call call) {
@@ -245,7 +226,7 @@ final class TwoPhaseCommitCommands {
         long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
         @Nullable Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
         if (outcome == null && transactions.mayHaveForgotten(began)) {
-            call.reply().error("LOST it is too long ago");
+            call.reply().error(ErrorCode.OUTCOME_EXPIRED.line("it is too long ago"));
             return;
         }
         if (outcome == null) {
@@ -255,29 +236,18 @@ final class TwoPhaseCommitCommands {
         call.reply().array(2);
         byte[] reply = outcome.reply();
         if (reply == null) {
-            call.reply().error("LOST the reply is longer than is kept");
+            call.reply().error(ErrorCode.REPLY_DROPPED.line("is longer than is kept"));
         } else {
             call.reply().raw(reply, 0, reply.length);
         }
-        reply(call.reply(), outcome.changes());
-    }
-
-    private static void reply(RespWriter to, List<Change> changes) {
-        to.array((VALUE_WORDS + 1L) * changes.size());
-        for (Change change : changes) {
-            to.bulk(change.participant());
-            to.bulk(change.database());
-            to.bulk(change.key());
-            to.bulk(change.deadlineMillis());
-            to.bulk(change.value());
-        }
+        Change.encode(outcome.changes(), call.reply());
     }
 
     private static void committed(Call call) {
         Args args = call.args();
         TransactionTable transactions = call.state().transactions();
         transactions.see();
-        if (args.count() == 4 && args.is(2, "UNHEARD")) {
+        if (args.count() == 4 && args.is(2, TransactionMessages.KEEP_REPLY)) {
             transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
         } else {
             for (int i = 2; i < args.count(); i++) {

@@ -11,7 +11,6 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
-import dev.balsa.node.command.call.CommitRequest;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.Streams;
@@ -24,6 +23,7 @@ import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,8 @@ public final class StreamReadCommands {
 
     // BALSA XFROM XREAD ... | XREADGROUP ...
     private static void xfrom(Call call) {
-        new ReadRequest(call.with(CommitRequest.tail(call.args(), 2)), call.args().is(2, "XREADGROUP")).replyIds();
+        new ReadRequest(call.with(RequestBytes.slice(call.args(), 2, call.args().count())),
+                call.args().is(2, "XREADGROUP")).replyIds();
     }
 
     /** One XREAD or XREADGROUP. */

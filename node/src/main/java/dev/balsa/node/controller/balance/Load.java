@@ -1,6 +1,6 @@
 package dev.balsa.node.controller.balance;
 
-import dev.balsa.node.observe.StatusReply;
+import dev.balsa.proto.internal.NodeReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,10 +24,10 @@ record Load(String leader, double busy, long bytes) {
      *
      * @param before by the nodes' ids, as is {@code now}
      */
-    static Map<Integer, Load> between(Map<String, StatusReply> before, Map<String, StatusReply> now) {
+    static Map<Integer, Load> between(Map<String, NodeReport> before, Map<String, NodeReport> now) {
         Map<Integer, Load> loads = new TreeMap<>();
         now.forEach((node, status) -> {
-            StatusReply earlier = before.get(node);
+            NodeReport earlier = before.get(node);
             if (earlier != null && status.number("uptime-millis") > earlier.number("uptime-millis")) {
                 loads.putAll(between(node, earlier, status));
             }
@@ -35,13 +35,13 @@ record Load(String leader, double busy, long bytes) {
         return loads;
     }
 
-    private static Map<Integer, Load> between(String node, StatusReply before, StatusReply now) {
-        Map<Long, StatusReply> earlier = new HashMap<>();
+    private static Map<Integer, Load> between(String node, NodeReport before, NodeReport now) {
+        Map<Long, NodeReport> earlier = new HashMap<>();
         before.list("groups").forEach(group -> earlier.put(group.number("id"), group));
-        Map<StatusReply, StatusReply> led = new HashMap<>();
+        Map<NodeReport, NodeReport> led = new HashMap<>();
         Map<Long, Long> workOfLoops = new HashMap<>();
-        for (StatusReply group : now.list("groups")) {
-            StatusReply then = earlier.get(group.number("id"));
+        for (NodeReport group : now.list("groups")) {
+            NodeReport then = earlier.get(group.number("id"));
             if (then != null && group.text("role").equals("leader") && then.number("term") == group.number("term")) {
                 led.put(group, then);
                 workOfLoops.merge(group.number("loop"), grown("work-nanos", then, group), Long::sum);
@@ -58,7 +58,7 @@ record Load(String leader, double busy, long bytes) {
         return loads;
     }
 
-    private static long grown(String field, StatusReply before, StatusReply now) {
+    private static long grown(String field, NodeReport before, NodeReport now) {
         return Math.max(0, now.number(field) - before.number(field));
     }
 }

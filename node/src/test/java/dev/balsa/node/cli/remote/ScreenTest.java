@@ -3,8 +3,8 @@ package dev.balsa.node.cli.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.ClusterReport;
-import dev.balsa.node.client.NodeReport;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
 import dev.balsa.proto.slot.SlotRange;
 import java.io.PrintWriter;
 import java.io.StringWriter;

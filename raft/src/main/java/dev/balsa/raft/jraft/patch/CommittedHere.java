@@ -8,16 +8,15 @@ import dev.balsa.raft.StateMachine;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Says whether the thread that has learned of committed entries may hand them to the state machine itself. It may hold a
- * replicator's lock, so it must neither wait nor ask for the node's lock: a few entries with data, for which there is
+ * Says whether the thread that has learned of committed entries may hand them to the state machine itself. It may hold
+ * a replicator's lock, so it must neither wait nor ask for the node's lock: a few entries with data, for which there is
  * room. All else is left to JRaft's thread: elections, snapshots, changes of members, a replay. Immutable.
  */
 final class CommittedHere implements RingGuard.Allowed {
     private static final int ENTRIES_MAX = 64;
     private static final String COMMITTED = "COMMITTED";
-    private static final String TASK = "com.alipay.sofa.jraft.core.FSMCallerImpl$ApplyTask";
-    private static final MethodHandle TYPE = Internals.getter(TASK, "type", Object.class);
-    private static final MethodHandle INDEX = Internals.getter(TASK, "committedIndex", long.class);
+    private static final MethodHandle TYPE = PrivateField.COMMIT_TYPE.getter(Object.class);
+    private static final MethodHandle INDEX = PrivateField.COMMIT_INDEX.getter(long.class);
 
     private final FSMCaller caller;
     private final LogManager log;

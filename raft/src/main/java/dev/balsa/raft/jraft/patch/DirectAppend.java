@@ -17,9 +17,9 @@ import java.util.List;
  */
 public final class DirectAppend {
     private static final String TASK = "com.alipay.sofa.jraft.core.NodeImpl$LogEntryAndClosure";
-    private static final MethodHandle ENTRY = Internals.setter(TASK, "entry");
-    private static final MethodHandle DONE = Internals.setter(TASK, "done");
-    private static final MethodHandle TERM = Internals.setter(TASK, "expectedTerm");
+    private static final MethodHandle ENTRY = PrivateField.PROPOSAL_ENTRY.setter();
+    private static final MethodHandle DONE = PrivateField.PROPOSAL_CLOSURE.setter();
+    private static final MethodHandle TERM = PrivateField.PROPOSAL_TERM.setter();
     private static final MethodHandle NEW_TASK;
     private static final MethodHandle APPEND;
 
@@ -33,7 +33,7 @@ public final class DirectAppend {
             append.setAccessible(true);
             APPEND = MethodHandles.lookup().unreflect(append);
         } catch (ReflectiveOperationException e) {
-            throw Internals.unknown(e);
+            throw PrivateField.unsupported(e);
         }
     }
 

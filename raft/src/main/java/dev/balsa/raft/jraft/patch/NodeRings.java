@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.storage.LogManager;
-import com.lmax.disruptor.BatchEventProcessor;
 import com.lmax.disruptor.EventHandler;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.WaitStrategy;
@@ -27,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable.
  */
 public final class NodeRings {
-    private static final MethodHandle CLOSURE = Internals.getter(
-            "com.alipay.sofa.jraft.storage.impl.LogManagerImpl$StableClosureEvent", "done", Object.class);
+    private static final MethodHandle CLOSURE = PrivateField.LOG_CLOSURE.getter(Object.class);
 
     private final RingGuard log;
     private final LogWriter writer;
@@ -49,29 +47,30 @@ public final class NodeRings {
 
     /**
      * @param logThread writes the logs of several groups; null = JRaft's thread does
-     * @param lost hears of an exception that cost entries, commits or reads. Not of those of the log's thread: JRaft
+     * @param lost is called after an exception that cost entries, commits or reads. Not of those of the log's thread:
+     * JRaft
      *     reports them itself
      */
     public static NodeRings guard(NodeImpl node, StateMachine machine, @Nullable LogThread logThread,
             Consumer<Throwable> lost) {
         try {
-            LogManager logs = (LogManager) Internals.valueOf(node, "logManager");
+            LogManager logs = (LogManager) PrivateField.LOG_MANAGER.of(node);
             Function<Object, @Nullable Object> nobody = event -> null;
-            RingGuard log = guard(Internals.valueOf(logs, "disruptor"), NodeRings::closureOf, thrown -> {});
-            RingGuard entries = guard(Internals.valueOf(node, "applyDisruptor"), nobody, lost);
-            FSMCaller applied = (FSMCaller) Internals.valueOf(node, "fsmCaller");
-            RingGuard commits = guard(Internals.valueOf(applied, "disruptor"), nobody, lost);
-            ReadOnlyServiceImpl reads = (ReadOnlyServiceImpl) Internals.valueOf(node, "readOnlyService");
-            guard(Internals.valueOf(reads, "readIndexDisruptor"), nobody, lost);
-            ((ExecutorService) Internals.valueOf(reads, "scheduledExecutorService")).shutdown();
+            RingGuard log = guard(PrivateField.LOG_QUEUE.of(logs), NodeRings::closureOf, thrown -> {});
+            RingGuard entries = guard(PrivateField.PROPOSAL_QUEUE.of(node), nobody, lost);
+            FSMCaller applied = (FSMCaller) PrivateField.FSM_CALLER.of(node);
+            RingGuard commits = guard(PrivateField.COMMIT_QUEUE.of(applied), nobody, lost);
+            ReadOnlyServiceImpl reads = (ReadOnlyServiceImpl) PrivateField.READ_SERVICE.of(node);
+            guard(PrivateField.READ_QUEUE.of(reads), nobody, lost);
+            ((ExecutorService) PrivateField.READ_TIMER.of(reads)).shutdown();
             var here = new CommittedHere(applied, logs, machine);
-            signal(Internals.valueOf(applied, "disruptor"), () -> isHandled(commits, here));
+            signal(PrivateField.COMMIT_QUEUE.of(applied), () -> isHandled(commits, here));
             var writer = new LogWriter(log, NodeRings::closureOf, lost);
             LogThread.Member shared =
-                    logThread != null && Internals.valueOf(logs, "logStorage") instanceof SegmentLogStorage storage
+                    logThread != null && PrivateField.LOG_STORAGE.of(logs) instanceof SegmentLogStorage storage
                             ? logThread.new Member(log, storage, NodeRings::closureOf, lost)
                             : null;
-            RingSignal written = signal(Internals.valueOf(logs, "disruptor"),
+            RingSignal written = signal(PrivateField.LOG_QUEUE.of(logs),
                     () -> writer.isHere() || shared != null && shared.isSeenTo());
             writer.signal(written);
             if (shared != null) {
@@ -79,7 +78,7 @@ public final class NodeRings {
             }
             return new NodeRings(log, writer, shared, entries, reads, applied);
         } catch (ReflectiveOperationException e) {
-            throw Internals.unknown(e);
+            throw PrivateField.unsupported(e);
         }
     }
 
@@ -130,9 +129,9 @@ public final class NodeRings {
             Object disruptor, Function<Object, @Nullable Object> closureOf, Consumer<Throwable> thrown)
             throws ReflectiveOperationException {
         Disruptor<?> events = (Disruptor<?>) disruptor;
-        Iterable<?> consumers = (Iterable<?>) Internals.valueOf(events, "consumerRepository");
-        Object processor = Internals.valueOf(consumers.iterator().next(), "eventprocessor");
-        Field place = Internals.field(BatchEventProcessor.class, "eventHandler");
+        Iterable<?> consumers = (Iterable<?>) PrivateField.CONSUMERS.of(events);
+        Object processor = PrivateField.EVENT_PROCESSOR.of(consumers.iterator().next());
+        Field place = PrivateField.EVENT_HANDLER.field();
         var guard = new RingGuard(
                 events.getRingBuffer(), (EventHandler<Object>) place.get(processor), closureOf, thrown);
         place.set(processor, guard);
@@ -142,8 +141,8 @@ public final class NodeRings {
     /** @param seenTo see {@link RingSignal} */
     private static RingSignal signal(Object disruptor, BooleanSupplier seenTo) throws ReflectiveOperationException {
         RingBuffer<?> ring = ((Disruptor<?>) disruptor).getRingBuffer();
-        Object sequencer = Internals.field(RingBuffer.class.getSuperclass(), "sequencer").get(ring);
-        Field place = Internals.field(sequencer.getClass().getSuperclass(), "waitStrategy");
+        Object sequencer = PrivateField.SEQUENCER.of(ring);
+        Field place = PrivateField.WAIT_STRATEGY.field();
         var signal = new RingSignal(ring, (WaitStrategy) place.get(sequencer), seenTo);
         place.set(sequencer, signal);
         return signal;

@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft.patch;
 
-import com.alipay.sofa.jraft.rpc.RpcUtils;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**
@@ -14,11 +13,11 @@ public final class RpcThreads {
     /** For the whole process. What JRaft's pool is given goes on to virtual threads, because it is closed. */
     public static void useVirtualOnes() {
         try {
-            var pool = (ThreadPoolExecutor) Internals.staticValue(RpcUtils.class, "RPC_CLOSURE_EXECUTOR");
+            var pool = (ThreadPoolExecutor) PrivateField.RPC_EXECUTOR.of(null);
             pool.setRejectedExecutionHandler((task, closed) -> Thread.ofVirtual().name("raft-rpc").start(task));
             pool.shutdown();
         } catch (ReflectiveOperationException e) {
-            throw Internals.unknown(e);
+            throw PrivateField.unsupported(e);
         }
     }
 }

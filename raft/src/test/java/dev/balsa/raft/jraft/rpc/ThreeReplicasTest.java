@@ -28,7 +28,7 @@ class ThreeReplicasTest {
     private Path directory;
 
     private final List<PeerId> peers = new ArrayList<>();
-    private final List<Replica> replicas = new ArrayList<>();
+    private final List<RpcTestReplica> replicas = new ArrayList<>();
     private final Random random = new Random(seed());
 
     private static long seed() {
@@ -42,13 +42,13 @@ class ThreeReplicasTest {
             peers.add(new PeerId("127.0.0.1", Ports.free()));
         }
         for (int i = 0; i < 3; i++) {
-            replicas.add(new Replica(CONFIG, peers.get(i), peers, directory.resolve("n" + i)));
+            replicas.add(new RpcTestReplica(CONFIG, peers.get(i), peers, directory.resolve("n" + i)));
         }
     }
 
     @AfterEach
     void stop() throws InterruptedException {
-        for (Replica replica : replicas) {
+        for (RpcTestReplica replica : replicas) {
             replica.stop();
         }
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
@@ -57,14 +57,14 @@ class ThreeReplicasTest {
 
     @Test
     void replicate_ten_thousand_entries_lose_the_leader_and_go_on() throws Exception {
-        Replica leader = leader();
+        RpcTestReplica leader = leader();
         propose(leader, 10_000, 64);
         awaitApplied(10_000);
 
-        replicas.forEach(Replica::believeLeaderBriefly);
+        replicas.forEach(RpcTestReplica::believeLeaderBriefly);
         leader.stop();
         replicas.remove(leader);
-        Replica next = leader();
+        RpcTestReplica next = leader();
         propose(next, 1_000, 64);
         awaitApplied(11_000);
     }
@@ -77,7 +77,7 @@ class ThreeReplicasTest {
 
     @Test
     void a_new_replica_gets_a_snapshot_in_pieces_and_then_the_log() throws Exception {
-        Replica leader = leader();
+        RpcTestReplica leader = leader();
         propose(leader, 2_000, 64);
         awaitApplied(2_000);
         assertThat(leader.snapshot().isOk()).isTrue();
@@ -86,7 +86,7 @@ class ThreeReplicasTest {
         assertThat(leader.snapshot().isOk()).isTrue();
 
         PeerId added = new PeerId("127.0.0.1", Ports.free());
-        replicas.add(new Replica(CONFIG, added, List.of(), directory.resolve("n3")));
+        replicas.add(new RpcTestReplica(CONFIG, added, List.of(), directory.resolve("n3")));
         CompletableFuture<Boolean> joined = new CompletableFuture<>();
         leader.node.addPeer(added, status -> joined.complete(status.isOk()));
         assertThat(joined.get(30, TimeUnit.SECONDS)).isTrue();
@@ -95,15 +95,15 @@ class ThreeReplicasTest {
     }
 
     /** Who leads, and is believed to from now on even if the machine stands still for a while. */
-    private Replica leader() {
-        Replica leader = await().atMost(Duration.ofSeconds(20))
-                .until(() -> replicas.stream().filter(Replica::leads).findFirst(), java.util.Optional::isPresent)
+    private RpcTestReplica leader() {
+        RpcTestReplica leader = await().atMost(Duration.ofSeconds(20))
+                .until(() -> replicas.stream().filter(RpcTestReplica::leads).findFirst(), java.util.Optional::isPresent)
                 .orElseThrow();
-        replicas.forEach(Replica::believeLeaderLong);
+        replicas.forEach(RpcTestReplica::believeLeaderLong);
         return leader;
     }
 
-    private void propose(Replica leader, int count, int bytes) throws Exception {
+    private void propose(RpcTestReplica leader, int count, int bytes) throws Exception {
         List<CompletableFuture<Void>> done = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             byte[] data = new byte[bytes];
@@ -121,6 +121,6 @@ class ThreeReplicasTest {
     private void awaitApplied(long entries) {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(replicas)
                 .allSatisfy(replica -> assertThat(replica.applied()).isEqualTo(entries)));
-        assertThat(replicas.stream().map(Replica::checksum).distinct()).hasSize(1);
+        assertThat(replicas.stream().map(RpcTestReplica::checksum).distinct()).hasSize(1);
     }
 }

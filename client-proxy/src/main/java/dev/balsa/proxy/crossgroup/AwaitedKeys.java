@@ -1,0 +1,134 @@
+package dev.balsa.proxy.crossgroup;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.ReplySink;
+import dev.balsa.proxy.route.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client waits for keys of several groups: each group tells when it has something, and gives nothing away. Then the
+ * command runs again, and waits on if others were faster. Owned by an event loop.
+ */
+final class AwaitedKeys implements Backend, ReplySink {
+    private static final long PAUSE_MILLIS = 10;
+
+    private final Router router;
+    private final Pending whole;
+    private final Runnable again;
+    private final List<Pending> parts = new ArrayList<>();
+    private @Nullable Future<?> alarm;
+    private boolean ended;
+
+    /** @param again runs the command once more */
+    AwaitedKeys(Router router, Pending whole, Runnable again) {
+        this.router = router;
+        this.whole = whole;
+        this.again = again;
+    }
+
+    /** When a timeout that begins now is over; 0: never. */
+    static long untilNanos(double seconds) {
+        return seconds == 0 ? 0 : System.nanoTime() + (long) (Math.clamp(seconds, 0, 1e9) * 1e9) | 1;
+    }
+
+    /** @param questions for each group a read that is answered when there is something */
+    void start(Map<Integer, List<byte[]>> questions, long untilNanos) {
+        whole.servedBy(this);
+        whole.waits();
+        if (whole.unblocked() != null) {
+            var _ = unblock(whole);
+            return;
+        }
+        if (untilNanos != 0) {
+            alarm = whole.loop().schedule(() -> end(() -> router.answerNil(whole)), untilNanos - System.nanoTime(),
+                    TimeUnit.NANOSECONDS);
+        }
+        questions.forEach((group, words) -> {
+            Args args = RequestBytes.request(words);
+            CommandEntry entry = router.commands().find(args);
+            Backend backend = router.backendOf(group);
+            if (entry == null || backend == null) {
+                retryAfter(PAUSE_MILLIS);
+            } else if (!ended) {
+                Pending part = new Pending().begin(this, whole.loop(), entry);
+                part.session(whole.database(), 2, whole.clientId()).target(group, SlotMap.NONE).servedBy(backend);
+                parts.add(part);
+                backend.submit(part, args);
+            }
+        });
+    }
+
+    /** Nobody waits here any more. */
+    private void end(Runnable then) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        if (alarm != null) {
+            alarm.cancel(false);
+        }
+        for (Pending part : parts) {
+            if (part.state() == Pending.State.SUBMITTED) {
+                var _ = part.unblock(Request.Unblock.GONE);
+            }
+        }
+        then.run();
+    }
+
+    private void retryAfter(long delayMillis) {
+        end(() -> {
+            var _ = whole.loop().schedule(this::runAgain, delayMillis, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    /** Nothing is taken for a client that has left meanwhile. */
+    private void runAgain() {
+        if (whole.unblocked() == null) {
+            again.run();
+        } else {
+            router.answerUnblocked(whole);
+        }
+    }
+
+    @Override
+    public void submit(Request request, Args args) {
+        throw new IllegalStateException("nothing is submitted to who waits");
+    }
+
+    @Override
+    public boolean unblock(Request request) {
+        end(() -> router.answerUnblocked(whole));
+        return true;
+    }
+
+    @Override
+    public void replied(Pending part, byte[] bytes, int offset, int length) {
+        boolean there = bytes[offset] != '-';
+        part.keepReply(bytes, offset, 0);
+        retryAfter(there ? 0 : PAUSE_MILLIS);
+    }
+
+    @Override
+    public void refused(Pending part, Refusal why, Args args) {
+        part.keepRefused(why, args);
+        retryAfter(PAUSE_MILLIS);
+    }
+
+    @Override
+    public void unknown(Pending part, String reason) {
+        part.keepUnknown();
+        retryAfter(PAUSE_MILLIS);
+    }
+}

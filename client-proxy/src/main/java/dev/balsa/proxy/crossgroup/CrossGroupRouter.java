@@ -1,0 +1,140 @@
+package dev.balsa.proxy.crossgroup;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.LongCommands;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.SlotMap;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.twophase.CrossGroupCommand;
+import dev.balsa.proxy.twophase.SortPatterns;
+import dev.balsa.proxy.twophase.TransactionCoordinator;
+import dev.balsa.proxy.twophase.TransactionResult;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Chooses how a command runs that no single group serves. Each event loop has one for each mode. */
+public final class CrossGroupRouter {
+    /** How long commands are split without trying a transaction after a group has refused one. */
+    private static final long UNSUPPORTED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Router router;
+    private final Backend admin;
+    private final TransactionCoordinator coordinator =
+            new TransactionCoordinator(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2));
+    private long unsupportedNanos = System.nanoTime() - UNSUPPORTED_NANOS;
+
+    public CrossGroupRouter(Router router, Backend admin) {
+        this.router = router;
+        this.admin = admin;
+    }
+
+    public Router router() {
+        return router;
+    }
+
+    /** Whether a command that no single group serves is to be {@link Router#split}. */
+    public boolean isSplit(CommandEntry entry, int target, Args args) {
+        return target == Router.SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && router.mode() == Mode.PLAIN
+                && !staysWhole(entry, args);
+    }
+
+    /** Whether a command that each group could do its part of is atomic instead. */
+    private boolean staysWhole(CommandEntry entry, Args args) {
+        boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : router.limits().splitsNothing()
+                && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
+        return wanted && router.spansGroups() && System.nanoTime() - unsupportedNanos >= UNSUPPORTED_NANOS
+                && LongCommands.bytes(args) <= router.limits().crossGroupMaxBytes();
+    }
+
+    /** Submits a command that no single group serves; nothing else of the connection is in flight meanwhile. */
+    public void submit(Pending pending, int target, Args args) {
+        if (target == SlotMap.NONE) {
+            router.fail(pending, SlotMap.NOT_SERVED);
+            return;
+        }
+        boolean spans = target == Router.SEVERAL || pending.entry().kind() == CommandEntry.Kind.ONLY_GROUP;
+        if (spans && router.spansGroups() || staysWhole(pending.entry(), args)) {
+            span(pending, RequestBytes.copy(args));
+            return;
+        }
+        switch (pending.entry().kind()) {
+            // A cluster-aware client splits itself: it knows where the parts belong.
+            case SPLIT, KEYED -> router.fail(pending, crossSlot(pending.entry(), args));
+            case ANY_GROUP -> router.submit(pending.target(router.anyGroup(router.slots()), SlotMap.NONE), args);
+            case ALL_GROUPS -> new EveryGroup(router, pending).start(groupsInView(), args);
+            case ONLY_GROUP -> router.fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
+                    + " is not supported: the databases are spread over several groups, which do not change together");
+            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB -> {
+                pending.servedBy(admin);
+                admin.submit(pending, args);
+            }
+        }
+    }
+
+    private String crossSlot(CommandEntry entry, Args args) {
+        SlotMap slots = router.slots();
+        String patterns = SortPatterns.isSort(entry)
+                ? SortPatterns.refusal(slots, args, slots.groupOf(Slots.slot(args, 1)))
+                : null;
+        return patterns == null ? Router.CROSSSLOT : patterns;
+    }
+
+    /**
+     * The groups that a keyless command is about: all of them for plain clients, those led here for cluster-aware
+     * ones.
+     */
+    private int[] groupsInView() {
+        SlotMap slots = router.slots();
+        int[] groups = new int[slots.count()];
+        int count = 0;
+        for (int i = 0; i < slots.count(); i++) {
+            if (router.mode() == Mode.PLAIN || router.leadsHere(slots.group(i))) {
+                groups[count++] = slots.group(i);
+            }
+        }
+        return Arrays.copyOf(groups, count);
+    }
+
+    private void span(Pending pending, Args args) {
+        if (pending.entry().name().startsWith("xread")) {
+            new CrossGroupStreamRead(router, pending, args).start();
+        } else if (pending.spec().mayWait(args)) {
+            new CrossGroupPop(router, pending, args, then -> runTransaction(pending, args, then)).start();
+        } else {
+            runTransaction(pending, args, reply -> pending.reply(reply, 0, reply.length));
+        }
+    }
+
+    /** Passes the reply of a commit to {@code committed}, and answers the client in every other case. */
+    private void runTransaction(Pending pending, Args args, Consumer<byte[]> committed) {
+        CrossGroupCommand command = new CrossGroupCommand(router.commands(), pending.database(), args);
+        coordinator.run(new RoutedClient(router, pending), command, result -> {
+            switch (result) {
+                case TransactionResult.Committed(byte[] reply) -> committed.accept(reply);
+                case TransactionResult.Aborted(String line) -> router.fail(pending, line);
+                case TransactionResult.WatchFailed _ -> router.answerNil(pending);
+                case TransactionResult.Unknown(String reason) -> pending.outcomeUnknown(reason);
+                case TransactionResult.Unsupported _ -> splitOrRefuse(pending, command);
+            }
+        });
+    }
+
+    private void splitOrRefuse(Pending pending, CrossGroupCommand command) {
+        unsupportedNanos = System.nanoTime();
+        CommandEntry.Kind kind = command.entry().kind();
+        if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
+            pending.notExecuted(new Request.Refusal.Moving(0), command.args());
+        } else {
+            router.fail(pending, crossSlot(command.entry(), command.args()));
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.balsa.proxy.crossgroup;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.route.GroupRequests;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A keyless command over several groups: DBSIZE, KEYS, RANDOMKEY, SCAN, FLUSHDB, FLUSHALL, scripts and functions. Owned
+ * by an event loop.
+ */
+final class EveryGroup {
+    private static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
+
+    private final Router router;
+    private final Pending whole;
+
+    EveryGroup(Router router, Pending whole) {
+        this.router = router;
+        this.whole = whole;
+    }
+
+    /** Answers the command for these groups, which are in the order of their first slots. */
+    void start(int[] groups, Args args) {
+        if (groups.length == 0) {
+            nothingHere();
+            return;
+        }
+        CommandEntry entry = whole.entry();
+        if (router.mode() == Mode.PLAIN && Router.visitsEverySlot(entry)) {
+            new EverySlot(router, whole, args, this::merge).start(groups);
+            return;
+        }
+        switch (entry.name()) {
+            case "scan" -> new ClusterScan(router, whole, groups, args).start();
+            case "randomkey" -> randomKey(groups, args);
+            default -> new GroupRequests(router, whole) {
+                @Override
+                protected boolean isFailure(byte[] reply) {
+                    return super.isFailure(reply) && !isKill(entry)
+                            && !(entry.name().equals("script|show") && isUnknownScript(reply));
+                }
+
+                @Override
+                protected void complete(byte[][] replies) {
+                    merge(replies);
+                }
+            }.submit(entry, groups, args);
+        }
+    }
+
+    private static boolean isKill(CommandEntry entry) {
+        return entry.name().equals("script|kill") || entry.name().equals("function|kill");
+    }
+
+    /** A cluster-aware client asks a node that leads no group. */
+    private void nothingHere() {
+        if (isKill(whole.entry())) {
+            router.fail(whole, NOT_BUSY);
+            return;
+        }
+        if (whole.entry().writes()) {
+            router.fail(whole, "READONLY You can't write against a read only replica.");
+            return;
+        }
+        RespWriter out = writer();
+        switch (whole.entry().name()) {
+            case "dbsize" -> out.integer(0);
+            case "keys" -> out.array(0);
+            case "scan" -> {
+                out.array(2);
+                out.bulk(0);
+                out.array(0);
+            }
+            default -> out.nil();
+        }
+        answer(out);
+    }
+
+    private void merge(byte[][] replies) {
+        RespWriter out = writer();
+        switch (whole.entry().name()) {
+            case "dbsize" -> out.integer(ReplyBytes.sum(replies));
+            case "keys" -> {
+                out.array(ReplyBytes.sum(replies));
+                for (byte[] reply : replies) {
+                    int from = ReplyBytes.lineEnd(reply, 0);
+                    out.raw(reply, from, reply.length - from);
+                }
+            }
+            case "script|load", "function|load" -> out.raw(replies[0], 0, replies[0].length);
+            case "script|exists" -> existsSomewhere(replies, out);
+            case "script|kill", "function|kill" -> killed(replies, out);
+            case "function|stats" -> {
+                byte[] busy = Arrays.stream(replies).filter(EveryGroup::reportsRunningScript).findFirst()
+                        .orElse(replies[0]);
+                out.raw(busy, 0, busy.length);
+            }
+            case "script|show" -> {
+                byte[] text = Arrays.stream(replies).filter(reply -> reply[0] != '-').findFirst().orElse(replies[0]);
+                out.raw(text, 0, text.length);
+            }
+            default -> out.ok();
+        }
+        answer(out);
+    }
+
+    /** SCRIPT SHOW, of a group that does not have the script. */
+    private static boolean isUnknownScript(byte[] reply) {
+        return reply.length > 3 && reply[1] == 'N' && reply[2] == 'O' && reply[3] == 'S';
+    }
+
+    /** One group that has ended its script is enough; else what one says that runs any; else that none does. */
+    private static void killed(byte[][] replies, RespWriter out) {
+        byte[] said = replies[0];
+        for (byte[] reply : replies) {
+            boolean more = reply[0] == '+' || said[0] == '-' && said[1] == 'N';
+            said = more ? reply : said;
+        }
+        out.raw(said, 0, said.length);
+    }
+
+    /** FUNCTION STATS: whether nil stands behind the first name. */
+    private static boolean reportsRunningScript(byte[] reply) {
+        int value = ReplyBytes.elementEnd(reply, ReplyBytes.lineEnd(reply, 0));
+        return reply[value] != '_' && reply[value + 1] != '-';
+    }
+
+    /** A script that one group knows runs whatever its keys are. */
+    private static void existsSomewhere(byte[][] replies, RespWriter out) {
+        int[] at = new int[replies.length];
+        for (int i = 0; i < at.length; i++) {
+            at[i] = ReplyBytes.lineEnd(replies[i], 0);
+        }
+        long scripts = ReplyBytes.number(replies[0], 0);
+        out.array(scripts);
+        for (long script = 0; script < scripts; script++) {
+            long known = 0;
+            for (int i = 0; i < at.length; i++) {
+                known |= ReplyBytes.number(replies[i], at[i]);
+                at[i] = ReplyBytes.lineEnd(replies[i], at[i]);
+            }
+            out.integer(known);
+        }
+    }
+
+    // -- RANDOMKEY: groups count by how many keys they have -----------------------------------------------------
+
+    private void randomKey(int[] groups, Args args) {
+        Args sizeRequest = Args.of("DBSIZE");
+        CommandEntry sizes = router.commands().find(sizeRequest);
+        if (sizes == null) {
+            randomKeyOf(groups, new long[groups.length], args);
+            return;
+        }
+        Args kept = RequestBytes.copy(args);
+        new GroupRequests(router, whole) {
+            @Override
+            protected void complete(byte[][] replies) {
+                long[] weights = new long[replies.length];
+                for (int i = 0; i < weights.length; i++) {
+                    weights[i] = ReplyBytes.number(replies[i], 0);
+                }
+                randomKeyOf(groups, weights, kept);
+            }
+        }.submit(sizes, groups, sizeRequest);
+    }
+
+    private void randomKeyOf(int[] groups, long[] weights, Args args) {
+        int favourite = pick(weights);
+        new GroupRequests(router, whole) {
+            @Override
+            protected void complete(byte[][] replies) {
+                byte[] best = replies[favourite];
+                for (int i = 0; i < replies.length && ReplyBytes.isNil(best, 0); i++) {
+                    best = replies[i];
+                }
+                whole.reply(best, 0, best.length);
+            }
+        }.submit(whole.entry(), groups, args);
+    }
+
+    private static int pick(long[] weights) {
+        long left = Arrays.stream(weights).sum();
+        if (left <= 0) {
+            return 0;
+        }
+        left = ThreadLocalRandom.current().nextLong(left);
+        int i = 0;
+        while (left >= weights[i]) {
+            left -= weights[i++];
+        }
+        return i;
+    }
+
+    private RespWriter writer() {
+        return new RespWriter(256).protocol(whole.protocol());
+    }
+
+    private void answer(RespWriter out) {
+        whole.reply(out.array(), 0, out.length());
+    }
+}

@@ -1,0 +1,107 @@
+package dev.balsa.proxy.crossgroup;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.route.GroupRequests;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/*
+ *     BALSA HELD to each group ─► the command to each group ─► BALSA HELD to each group
+ *
+ * Keys that change their group between two parts of the command would be met twice, or not at all. If the groups have
+ * each slot once before it, and say the same behind it, none has. Otherwise it begins anew.
+ */
+
+/** DBSIZE, KEYS, FLUSHDB and FLUSHALL of a plain client, which meet each slot once. Used once, on an event loop. */
+final class EverySlot {
+    private static final long AGAIN_MILLIS = 5;
+
+    private final Router router;
+    private final Pending whole;
+    private final Args args;
+    private final Consumer<byte[][]> answer;
+    private final long deadlineNanos;
+
+    /** @param answer called with the replies of the groups, unless the client has got an error */
+    EverySlot(Router router, Pending whole, Args args, Consumer<byte[][]> answer) {
+        this.router = router;
+        this.whole = whole;
+        this.args = RequestBytes.copy(args);
+        this.answer = answer;
+        this.deadlineNanos = router.deadlineNanos();
+    }
+
+    /** @param groups those that are known to have slots */
+    void start(int[] groups) {
+        Args question = InternalCommand.OWNED_SLOTS.args();
+        CommandEntry held = router.commands().find(question);
+        if (held == null) {
+            // The nodes are of a version whose slots stay where they are.
+            ask(whole.entry(), groups, args, answer);
+            return;
+        }
+        ask(held, groups, question, before -> {
+            if (slots(groups, before) != Slots.COUNT) {
+                again();
+                return;
+            }
+            ask(whole.entry(), groups, args, replies -> ask(held, groups, question, behind -> {
+                if (Arrays.deepEquals(before, behind)) {
+                    answer.accept(replies);
+                } else {
+                    again();
+                }
+            }));
+        });
+    }
+
+    private void ask(CommandEntry entry, int[] groups, Args request, Consumer<byte[][]> then) {
+        new GroupRequests(router, whole) {
+            @Override
+            protected boolean isFailure(byte[] reply) {
+                // An older version does not know the question.
+                return super.isFailure(reply) && (Router.visitsEverySlot(entry)
+                        || !ReplyBytes.errorLine(reply).startsWith("ERR"));
+            }
+
+            @Override
+            protected void complete(byte[][] replies) {
+                then.accept(replies);
+            }
+        }.submit(entry, groups, request);
+    }
+
+    /** How many the groups have. Of one whose slots have never moved the map says it. */
+    private long slots(int[] groups, byte[][] held) {
+        long sum = 0;
+        for (int i = 0; i < groups.length; i++) {
+            ClusterMap.Group row = router.map().group(groups[i]);
+            if (held[i][0] == '*' && ReplyBytes.number(held[i], 0) > 0) {
+                sum += ReplyBytes.number(held[i], ReplyBytes.lineEnd(held[i], 0));
+            } else if (row != null) {
+                sum += row.slotSet().cardinality();
+            }
+        }
+        return sum;
+    }
+
+    private void again() {
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            router.fail(whole, "TRYAGAIN slots are changing their group");
+            return;
+        }
+        // Also those that have got their first slots meanwhile.
+        var _ = whole.loop().schedule(
+                () -> start(router.map().groups().stream().mapToInt(ClusterMap.Group::id).toArray()),
+                AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.balsa.proxy.crossgroup;
+
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Router;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A command that goes to one group after the other, each with its keys, and may then wait for all. No value leaves its
+ * group, so queues and streams may be of any size. Owned by an event loop.
+ */
+abstract class GroupByGroup {
+    private static final int PAUSE_MILLIS = 2;
+
+    final Router router;
+    final Pending whole;
+    final Args args;
+    private long movingUntilNanos;
+
+    /** Keys of one group that stand side by side. */
+    record Run(int group, int from, int to) {}
+
+    /** @param args kept */
+    GroupByGroup(Router router, Pending whole, Args args) {
+        this.router = router;
+        this.whole = whole;
+        this.args = args;
+    }
+
+    /** Begins with the first key; called again after waiting, and when slots have moved. */
+    abstract void start();
+
+    /** Answers with what has been taken so far, which must not be lost for a later failure; false: that is nothing. */
+    boolean answersWithTaken() {
+        return false;
+    }
+
+    /** The run that begins with the key at {@code from}. */
+    final Run run(int from, int keysEnd) {
+        int group = groupAt(from);
+        int to = from + 1;
+        while (to < keysEnd && groupAt(to) == group) {
+            to++;
+        }
+        return new Run(group, from, to);
+    }
+
+    final int groupAt(int i) {
+        return router.slots().groupOf(Slots.slot(args, i));
+    }
+
+    final List<byte[]> words(int from, int to) {
+        return RequestBytes.words(RequestBytes.slice(args, from, to));
+    }
+
+    final void answer(byte[] reply) {
+        whole.reply(reply, 0, reply.length);
+    }
+
+    /** Has a group run a command as in a transaction, where nothing waits. */
+    final void withoutWaiting(int group, List<byte[]> command, Consumer<byte[]> then) {
+        InternalCommand exec = whole.entry().writes() ? InternalCommand.EXEC_FREE : InternalCommand.EXEC_READ;
+        List<byte[]> words = exec.words(0, whole.database(), command.size(), command);
+        send(group, words, reply -> then.accept(reply[0] == '-' ? reply
+                : Arrays.copyOfRange(reply, ReplyBytes.lineEnd(reply, 0), reply.length)));
+    }
+
+    /** @param then called with the reply; without one, the command ends or begins anew */
+    final void send(int group, List<byte[]> words, Consumer<byte[]> then) {
+        new RoutedClient(router, whole).send(group, words, response -> {
+            switch (response) {
+                // A group of this process may answer at once, and there may be thousands of keys.
+                case Response.Reply(byte[] reply) -> whole.loop().execute(() -> then.accept(reply));
+                case Response.Refused(Refusal why, _) -> {
+                    if (!answersWithTaken()) {
+                        notDone(why);
+                    }
+                }
+                case Response.Unknown _ ->
+                    whole.outcomeUnknown("a part of " + whole.entry().name() + " has no known outcome");
+            }
+        });
+    }
+
+    private void notDone(Refusal why) {
+        movingUntilNanos = movingUntilNanos == 0 ? router.deadlineNanos() : movingUntilNanos;
+        if (why instanceof Refusal.Moving && System.nanoTime() - movingUntilNanos < 0) {
+            var _ = whole.loop().schedule(this::start, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            router.giveUp(whole, why);
+        }
+    }
+
+    /** As {@link AwaitedKeys#start}. */
+    final void await(Map<Integer, List<byte[]>> questions, long untilNanos) {
+        movingUntilNanos = 0;
+        new AwaitedKeys(router, whole, this::start).start(questions, untilNanos);
+    }
+}

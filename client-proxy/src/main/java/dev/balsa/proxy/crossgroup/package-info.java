@@ -1,0 +1,5 @@
+/** Commands that no single group serves: fan-outs, blocking reads over several groups, and transactions. */
+@NullMarked
+package dev.balsa.proxy.crossgroup;
+
+import org.jspecify.annotations.NullMarked;

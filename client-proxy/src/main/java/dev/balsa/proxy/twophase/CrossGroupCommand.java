@@ -1,0 +1,122 @@
+package dev.balsa.proxy.twophase;
+
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages.Scope;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.KeyNames;
+import dev.balsa.proxy.backend.SlotMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** A command or a transaction whose keys belong to several groups, as a group gets it. Immutable. */
+public final class CrossGroupCommand {
+    private static final int MARK_WORDS = 3;
+
+    private final Args args;
+    private final CommandEntry entry;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<byte[]> keys = new ArrayList<>();
+    /** Where the commands of a transaction begin, behind its marks. */
+    private final int stepsAt;
+
+    /** The command, or one of the transaction's. */
+    public record Step(int database, CommandEntry entry, Args args) {}
+
+    /** @param args kept; of a command that there is */
+    public CrossGroupCommand(CommandIndex commands, int database, Args args) {
+        this.args = args;
+        entry = Objects.requireNonNull(commands.find(args));
+        stepsAt = isTransaction() ? MARK_WORDS * (1 + (int) args.number(2)) : 0;
+        if (!isTransaction()) {
+            steps.add(new Step(database, entry, args));
+        }
+        for (int at = stepsAt; isTransaction() && at < args.count(); at += 2 + (int) args.number(at + 1)) {
+            Args inner = RequestBytes.slice(args, at + 2, at + 2 + (int) args.number(at + 1));
+            steps.add(new Step((int) args.number(at), Objects.requireNonNull(commands.find(inner)), inner));
+        }
+        KeyNames names = new KeyNames();
+        steps.forEach(step -> names.addTo(keys, step.entry, step.args));
+        for (int at = MARK_WORDS; at < stepsAt; at += MARK_WORDS) {
+            keys.add(args.copy(at + 1));
+        }
+    }
+
+    public static boolean isTransaction(CommandEntry entry) {
+        return InternalCommand.isExec(entry.name());
+    }
+
+    boolean isTransaction() {
+        return isTransaction(entry);
+    }
+
+    public CommandEntry entry() {
+        return entry;
+    }
+
+    public Args args() {
+        return args;
+    }
+
+    public List<Step> steps() {
+        return steps;
+    }
+
+    /** All keys that it names or watches. */
+    public List<byte[]> keys() {
+        return keys;
+    }
+
+    /** Whether it is about whole databases, or about scripts, which all groups have. */
+    public boolean needsAllGroups() {
+        return steps.stream().map(step -> step.entry.kind())
+                .anyMatch(kind -> kind == CommandEntry.Kind.ALL_GROUPS || kind == CommandEntry.Kind.ONLY_GROUP);
+    }
+
+    /** Returns what the participants must lock and return. */
+    Scope scope() {
+        return needsAllGroups() ? Scope.ALL : entry.name().equals("mset") ? Scope.NAMES : Scope.VALUES;
+    }
+
+    /** Whether it is refused where no memory is left. A script finds that out by itself, but not here. */
+    boolean needsMemory() {
+        boolean script = entry.runsScript() || InternalCommand.AS_USER.is(entry.name());
+        return entry.spec().has(CommandFlag.DENYOOM) || script && entry.writes();
+    }
+
+    /** The group that runs it: the last of those that it may need. */
+    public int coordinatorGroup(SlotMap slots) {
+        IntStream groups = needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny)
+                ? IntStream.range(0, slots.count()).map(slots::group) : keys.stream().mapToInt(slots::groupOf);
+        return groups.max().orElse(slots.groupOf(0));
+    }
+
+    /** The number of the watched keys that a group has, then database, key and mark of each. */
+    List<byte[]> marks(SlotMap slots, int group) {
+        List<byte[]> words = new ArrayList<>();
+        for (int at = MARK_WORDS; at < stepsAt; at += MARK_WORDS) {
+            if (slots.groupOf(Slots.slot(args, at + 1)) == group) {
+                words.addAll(RequestBytes.words(RequestBytes.slice(args, at, at + MARK_WORDS)));
+            }
+        }
+        words.addAll(0, RequestBytes.words(words.size() / MARK_WORDS));
+        return words;
+    }
+
+    /** As it is sent to the group that runs it. */
+    List<byte[]> words(SlotMap slots, int home) {
+        List<byte[]> words = new ArrayList<>();
+        if (isTransaction()) {
+            words.addAll(RequestBytes.words(InternalCommand.CONTAINER, args.text(1)));
+            words.addAll(marks(slots, home));
+        }
+        words.addAll(RequestBytes.words(RequestBytes.slice(args, stepsAt, args.count())));
+        return words;
+    }
+}

@@ -1,0 +1,298 @@
+package dev.balsa.proxy.twophase;
+
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.ErrorCode;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages;
+import dev.balsa.proto.internal.TransactionMessages.Change;
+import dev.balsa.proto.internal.TransactionMessages.Prepare;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proxy.backend.LongCommands;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.backend.SlotMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/*
+ *     participants, in order of id    prepare ─► prepare ─►             release, to all at once
+ *     coordinator, the last group                           commit ─►   (the client has its reply)       forget
+ *
+ * The fixed order of the locks prevents deadlocks. The transaction can abort at any time before the commit is sent. If
+ * the commit gets no reply, the proxy asks the coordinator group for the outcome. If the proxy fails, the groups
+ * recover the transaction themselves.
+ */
+/**
+ * The two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978) of one command whose keys belong to several
+ * groups. The log of the coordinator group decides the outcome; this class only sends the {@link TransactionMessages}.
+ */
+final class CrossGroupTransaction {
+    private static final int RETRY_MILLIS = 2;
+    /** Transactions with more bytes run one at a time. */
+    private static final int SMALL_BYTES = 1 << 20;
+    private static final int TIMEOUT_MILLIS = 1_000;
+    private static final int LARGE_TIMEOUT_MILLIS = 8_000;
+
+    private final TransactionCoordinator coordinator;
+    private final GroupClient client;
+    private final CrossGroupCommand command;
+    private final Consumer<TransactionResult> then;
+    private final TreeMap<Integer, Set<byte[]>> participants = new TreeMap<>();
+    private final List<byte[]> values = new ArrayList<>();
+    /** The participants that may hold locks. */
+    private final List<Integer> prepared = new ArrayList<>();
+    private long deadlineNanos;
+    private SlotMap slots;
+    private @Nullable WholeDatabases databases;
+    private boolean large;
+    private int coordinatorGroup;
+    private long id;
+    private long beganMillis;
+
+    CrossGroupTransaction(TransactionCoordinator coordinator, GroupClient client, CrossGroupCommand command,
+            Consumer<TransactionResult> then) {
+        this.coordinator = coordinator;
+        this.client = client;
+        this.command = command;
+        this.then = then;
+        this.slots = client.slots();
+    }
+
+    void start() {
+        restartTimeout();
+        long bytes = LongCommands.bytes(command.args());
+        if (bytes > Math.max(SMALL_BYTES, client.limits().crossGroupMaxBytes())) {
+            failed("ERR a command with keys of several groups is longer than loan-max-bytes allows: give keys that are"
+                    + " used together a hash tag, as in {user1}:name");
+        } else if (bytes > SMALL_BYTES && !large) {
+            restartAsLarge();
+        } else {
+            attempt();
+        }
+    }
+
+    private void restartTimeout() {
+        deadlineNanos = client.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(client.limits().routeTimeoutMillis());
+    }
+
+    private boolean hasTimedOut() {
+        return client.clock().nanos() - deadlineNanos > 0;
+    }
+
+    private void restartAsLarge() {
+        release(null);
+        large = true;
+        coordinator.awaitTurn(this::start);
+    }
+
+    private void attempt() {
+        new SortedKeys(client, command, this::begin, this::failed).start();
+    }
+
+    private void begin(List<byte[]> keys) {
+        id = coordinator.nextId();
+        values.clear();
+        participants.clear();
+        slots = client.slots();
+        databases = command.needsAllGroups() ? new WholeDatabases(client, command) : null;
+        for (int i = 0; databases != null && i < slots.count(); i++) {
+            participants.put(slots.group(i), new TreeSet<>(Arrays::compare));
+        }
+        keys.forEach(key ->
+                participants.computeIfAbsent(slots.groupOf(key), _ -> new TreeSet<>(Arrays::compare)).add(key));
+        coordinatorGroup = command.coordinatorGroup(slots);
+        if (coordinatorGroup == SlotMap.NONE || participants.containsKey(SlotMap.NONE)) {
+            failed(SlotMap.NOT_SERVED);
+            return;
+        }
+        participants.remove(coordinatorGroup);
+        coordinator.time(client, coordinatorGroup, millis -> {
+            beganMillis = millis;
+            prepareNext();
+        }, this::failed);
+    }
+
+    // -- phase one --------------------------------------------------------------------------------------------------
+
+    private void prepareNext() {
+        for (Map.Entry<Integer, Set<byte[]>> participant : participants.entrySet()) {
+            if (!prepared.contains(participant.getKey())) {
+                prepared.add(participant.getKey());
+                prepare(participant.getKey(), participant.getValue());
+                return;
+            }
+        }
+        if (databases == null) {
+            commit();
+        } else {
+            databases.read(participants, values, this::commit, this::failed);
+        }
+    }
+
+    private void prepare(int participant, Set<byte[]> keys) {
+        long limit = Math.min(client.limits().crossGroupMaxBytes(), large ? Long.MAX_VALUE : SMALL_BYTES);
+        int left = (int) Math.max(0, limit - values.stream().mapToLong(word -> word.length).sum());
+        Prepare message =
+                new Prepare(id, coordinatorGroup, left, large ? LARGE_TIMEOUT_MILLIS : TIMEOUT_MILLIS, command.scope());
+        client.send(participant, message.encode(command.marks(slots, participant), keys), response -> {
+            switch (response) {
+                case Response.Reply(byte[] reply) -> onPrepared(reply);
+                case Response.Refused(Refusal why, _) -> {
+                    prepared.removeLast();
+                    onRefused(why);
+                }
+                case Response.Unknown _ -> retry(GroupClient.UNREACHABLE);
+            }
+        });
+    }
+
+    private void onPrepared(byte[] reply) {
+        if (reply[0] == '-') {
+            if (ErrorCode.NO_TRANSACTIONS.matches(ReplyBytes.errorLine(reply))) {
+                prepared.removeLast();
+            }
+            failed(ReplyBytes.errorLine(reply));
+        } else if (ReplyBytes.isNil(reply, 0)) {
+            prepared.removeLast();
+            abort(new TransactionResult.WatchFailed());
+        } else {
+            values.addAll(ReplyBytes.bulks(reply, 0));
+            prepareNext();
+        }
+    }
+
+    // -- aborts -----------------------------------------------------------------------------------------------------
+
+    /** Handles an error before the commit. The client gets the error unless it is an {@link ErrorCode}. */
+    private void failed(String line) {
+        boolean aborted = ErrorCode.ABORTED.matches(line);
+        if (aborted) {
+            coordinator.forgetTime(coordinatorGroup);
+        }
+        if (!large && (ErrorCode.TOO_LARGE.matches(line) || aborted && databases != null)) {
+            restartAsLarge();
+        } else if (aborted || ErrorCode.TRY_AGAIN.matches(line)) {
+            retry(GroupClient.UNREACHABLE);
+        } else if (ErrorCode.NO_TRANSACTIONS.matches(line) || ErrorCode.UNSUPPORTED.matches(line)) {
+            abort(new TransactionResult.Unsupported());
+        } else {
+            abort(new TransactionResult.Aborted(line.replaceFirst("^" + ErrorCode.TOO_LARGE.line(), "ERR")));
+        }
+    }
+
+    private void onRefused(Refusal why) {
+        if (why instanceof Refusal.Moving) {
+            retry(why.errorLine());
+        } else {
+            abort(new TransactionResult.Aborted(why.errorLine()));
+        }
+    }
+
+    private void retry(String errorLine) {
+        if (hasTimedOut()) {
+            abort(new TransactionResult.Aborted(errorLine));
+        } else {
+            release(null);
+            client.clock().schedule(RETRY_MILLIS, this::attempt);
+        }
+    }
+
+    private void abort(TransactionResult result) {
+        release(null);
+        end(SlotMap.NONE, result);
+    }
+
+    // -- phase two --------------------------------------------------------------------------------------------------
+
+    private void commit() {
+        List<byte[]> message = new CommitRequest.Header(id, beganMillis, client.protocol(),
+                client.limits().crossGroupMaxBytes(), command.needsMemory(), databases != null)
+                .encode(participants, values, command.words(slots, coordinatorGroup));
+        values.clear();
+        client.send(coordinatorGroup, message, response -> {
+            switch (response) {
+                case Response.Reply(byte[] reply) when reply[0] == '-' -> failed(ReplyBytes.errorLine(reply));
+                case Response.Reply(byte[] reply) -> onCommitted(reply);
+                case Response.Refused(Refusal why, _) -> onRefused(why);
+                case Response.Unknown _ -> {
+                    restartTimeout();
+                    askOutcome();
+                }
+            }
+        });
+    }
+
+    private void askOutcome() {
+        client.ask(coordinatorGroup, InternalCommand.TXN_OUTCOME.words(id, beganMillis), reply -> {
+            if (ReplyBytes.isNil(reply, 0)) {
+                retry(GroupClient.UNREACHABLE);
+            } else if (reply[0] == '*') {
+                onCommitted(reply);
+            } else if (hasTimedOut()) {
+                // The participants keep their locks until they have learned the outcome themselves.
+                end(coordinatorGroup, new TransactionResult.Unknown("the group that ran it does not answer"));
+            } else {
+                client.clock().schedule(RETRY_MILLIS, this::askOutcome);
+            }
+        });
+    }
+
+    private void onCommitted(byte[] reply) {
+        int from = ReplyBytes.lineEnd(reply, 0);
+        byte[] own = ReplyBytes.at(reply, from);
+        String error = own[0] == '-' ? ReplyBytes.errorLine(own) : "";
+        release(Change.decode(ReplyBytes.bulks(reply, from + own.length)));
+        if (ErrorCode.REPLY_DROPPED.matches(error)) {
+            end(coordinatorGroup, new TransactionResult.Unknown("its reply is too long to be kept"));
+        } else if (SortPatterns.isSort(command.entry()) && ErrorCode.TRY_AGAIN.matches(error)) {
+            retry(error); // The sorted key has other elements by now.
+        } else {
+            end(coordinatorGroup, new TransactionResult.Committed(databases == null ? own : databases.merge(own)));
+        }
+    }
+
+    /**
+     * Releases the locks. If a message is lost, the groups recover by themselves.
+     *
+     * @param changes those of a committed transaction, or null after an abort
+     */
+    private void release(@Nullable List<Change> changes) {
+        long released = id;
+        int group = coordinatorGroup;
+        int[] left = {prepared.size()};
+        if (prepared.isEmpty() && changes != null) {
+            coordinator.done(client, group, released);
+        }
+        for (int participant : List.copyOf(prepared)) {
+            var message = TransactionMessages.release(released, participant, changes == null ? List.of() : changes);
+            client.ask(participant, message, reply -> {
+                if (reply[0] == ':' && --left[0] == 0 && changes != null) {
+                    coordinator.done(client, group, released);
+                }
+            });
+        }
+        prepared.clear();
+    }
+
+    /** @param ranIn the group that has removed the client's watches itself */
+    private void end(int ranIn, TransactionResult result) {
+        for (int i = 0; command.isTransaction() && i < slots.count(); i++) {
+            List<byte[]> marks = command.marks(slots, slots.group(i));
+            if (marks.size() > 1 && slots.group(i) != ranIn) {
+                client.ask(slots.group(i), InternalCommand.UNWATCH.words(marks.subList(1, marks.size())), _ -> {});
+            }
+        }
+        if (large) {
+            coordinator.endTurn(client.clock());
+        }
+        then.accept(result);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.balsa.proxy.twophase;
+
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proxy.task.LoopClock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * State that the cross-group transactions of a frontend share: transaction ids, the log times of the groups, and the
+ * completed transactions. Owned by an event loop.
+ */
+public final class TransactionCoordinator {
+    /** A sample of a log time expires well before the 30 minutes after which a group refuses to commit. */
+    private static final long TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final int DONE_MILLIS = 50;
+    private static final int DONE_MAX = 64;
+
+    private final Map<Integer, ClockSample> times = new HashMap<>();
+    private final Map<Integer, List<Long>> done = new HashMap<>();
+    /** Commands with large values; the first has its turn. */
+    private final ArrayDeque<Runnable> large = new ArrayDeque<>();
+    private long lastId;
+
+    private record ClockSample(long millis, long atNanos) {}
+
+    /** @param lastId a random number, so that no two coordinators of a cluster use the same ids */
+    public TransactionCoordinator(long lastId) {
+        this.lastId = lastId;
+    }
+
+    long nextId() {
+        return ++lastId;
+    }
+
+    /** Gives the log's time of a group, as it was some time ago; an error line if the group cannot coordinate. */
+    void time(GroupClient client, int group, Consumer<Long> then, Consumer<String> failed) {
+        ClockSample sample = times.get(group);
+        if (sample != null && client.clock().nanos() - sample.atNanos < TIME_MAX_NANOS) {
+            then.accept(sample.millis);
+            return;
+        }
+        sendCommand(client, group, List.of(), then, failed);
+    }
+
+    /** The group's time may have jumped. */
+    void forgetTime(int group) {
+        times.remove(group);
+    }
+
+    /** Commands with large values run one after the other, so that memory stays bounded. */
+    void awaitTurn(Runnable command) {
+        large.add(command);
+        if (large.size() == 1) {
+            command.run();
+        }
+    }
+
+    void endTurn(LoopClock clock) {
+        large.removeFirst();
+        if (!large.isEmpty()) {
+            clock.schedule(0, large.getFirst());
+        }
+    }
+
+    /** Records that all participants of a transaction have released their locks. */
+    void done(GroupClient client, int group, long id) {
+        List<Long> ids = done.computeIfAbsent(group, _ -> new ArrayList<>());
+        ids.add(id);
+        if (ids.size() == 1) {
+            client.clock().schedule(DONE_MILLIS, () -> sendDone(client, group, ids));
+        } else if (ids.size() == DONE_MAX) {
+            sendDone(client, group, ids);
+        }
+    }
+
+    private void sendDone(GroupClient client, int group, List<Long> ids) {
+        // If it fails, the group finds out by itself.
+        if (done.remove(group, ids)) {
+            sendCommand(client, group, ids, _ -> {}, _ -> {});
+        }
+    }
+
+    private void sendCommand(GroupClient client, int group, List<Long> ids, Consumer<Long> then,
+            Consumer<String> failed) {
+        long asked = client.clock().nanos();
+        client.ask(group, InternalCommand.TXN_FORGET.words(ids), reply -> {
+            if (reply[0] != ':') {
+                failed.accept(ReplyBytes.errorLine(reply));
+                return;
+            }
+            long millis = ReplyBytes.number(reply, 0);
+            times.put(group, new ClockSample(millis, asked));
+            then.accept(millis);
+        });
+    }
+
+    /** Runs a command as a transaction. */
+    public void run(GroupClient client, CrossGroupCommand command, Consumer<TransactionResult> then) {
+        new CrossGroupTransaction(this, client, command, then).start();
+    }
+}

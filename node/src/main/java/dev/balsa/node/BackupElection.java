@@ -1,0 +1,32 @@
+package dev.balsa.node;
+
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.proto.cluster.ClusterMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which node writes the backups: the leader of the metadata group or, if some nodes lack some groups, the first
+ * node that has all of them.
+ */
+record BackupElection(NodeView.Identity identity, Replica metadataGroup) {
+    boolean isWriter() {
+        ClusterMap.Node writer = fixedWriter();
+        return writer == null ? metadataGroup.isLeader() : writer.id().equals(identity.nodeId());
+    }
+
+    private ClusterMap.@Nullable Node fixedWriter() {
+        ClusterMap map = identity.map();
+        List<ClusterMap.Node> whole = map.nodes().stream().filter(node -> Placement.hasAll(map, node.id())).toList();
+        return whole.isEmpty() || whole.size() == map.nodes().size() ? null : whole.getFirst();
+    }
+
+    /** Returns why no node writes backups, or an empty string. Only the leader of the metadata group can know. */
+    String vacancy() {
+        ClusterMap.Node writer = fixedWriter();
+        return writer != null && metadataGroup.raft().status().followers().stream()
+                .anyMatch(follower -> follower.peer().equals(writer.raftAddress()) && !follower.alive())
+                ? "node " + writer.clusterAddress() + ", which has all groups and writes the backups, is down" : "";
+    }
+}

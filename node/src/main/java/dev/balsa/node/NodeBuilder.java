@@ -1,0 +1,365 @@
+package dev.balsa.node;
+
+import dev.balsa.node.aof.Staging;
+import dev.balsa.node.backup.BackupScheduler;
+import dev.balsa.node.changefeed.Feeds;
+import dev.balsa.node.cluster.ClusterVersion;
+import dev.balsa.node.cluster.FirstSlots;
+import dev.balsa.node.cluster.InitialMap;
+import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.cluster.MemberAddresses;
+import dev.balsa.node.cluster.NodeIdentity;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.StartMap;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.controller.ClusterClient;
+import dev.balsa.node.controller.ControllerLoop;
+import dev.balsa.node.controller.GroupController;
+import dev.balsa.node.controller.LeaderBalancer;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.NodeStatusClient;
+import dev.balsa.node.controller.PlacementController;
+import dev.balsa.node.controller.TransactionRecovery;
+import dev.balsa.node.controller.balance.LoadBalancer;
+import dev.balsa.node.dump.DumpFile;
+import dev.balsa.node.dump.SavePoints;
+import dev.balsa.node.export.SlotsUsed;
+import dev.balsa.node.observe.AdminRow;
+import dev.balsa.node.observe.Administration;
+import dev.balsa.node.observe.ClusterAdminCommands;
+import dev.balsa.node.observe.HeatCommand;
+import dev.balsa.node.observe.LatencyEvents;
+import dev.balsa.node.observe.MigrationCommands;
+import dev.balsa.node.observe.NodeState;
+import dev.balsa.node.observe.SlowLog;
+import dev.balsa.node.observe.SlowRequests;
+import dev.balsa.node.observe.Versions;
+import dev.balsa.node.psync.ConsistentCuts;
+import dev.balsa.node.psync.PsyncServer;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.reshard.SlotMigrationController;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.connection.Listeners;
+import dev.balsa.proxy.connection.RespServer;
+import dev.balsa.proxy.connection.SocketFile;
+import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.http.HttpConfig;
+import dev.balsa.proxy.http.HttpPort;
+import dev.balsa.proxy.task.BackgroundFailures;
+import dev.balsa.proxy.tls.Tls;
+import dev.balsa.proxy.tls.TlsLinks;
+import dev.balsa.proxy.upstream.ChannelLinks;
+import dev.balsa.proxy.upstream.UpstreamSettings;
+import dev.balsa.raft.jraft.JRaftHost;
+import dev.balsa.raft.jraft.rpc.RpcConfig;
+import dev.balsa.raft.segment.DiskSync;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles a node in phases: storage, replicas, routing, services, frontend, ports. Each phase gets the results of the
+ * earlier ones as arguments. The one forward reference is {@link #frontend}.
+ */
+final class NodeBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+    private static final int TASK_MILLIS = 1_000;
+    private static final int EVICTION_MILLIS = 250;
+
+    private final NodeConfig config;
+    private final Settings settings;
+    private final Tls tls;
+    private final NodeView.Identity identity;
+    private final ClusterMap.Node self;
+    private final InitialMap initialMap;
+    private final Node node;
+    private final EventLoopGroup loops;
+    private final ExecutorService background;
+    private final ClusterCredentials credentials;
+    private final ReplicaRegistry registry = new ReplicaRegistry();
+    private final KeyspaceNotifications notifications = new KeyspaceNotifications();
+    private final Set<Integer> groupsWithLeader = ConcurrentHashMap.newKeySet();
+    /** Administration commands inspect the frontend that serves them. No client exists before it is complete. */
+    private final CompletableFuture<Frontend> frontend = new CompletableFuture<>();
+
+    private record Latency(SlowLog slowLog, LatencyEvents events, SlowRequests requests) {}
+
+    private record Replicas(LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds) {}
+
+    private record Routing(NodeClusterView routes, UpstreamSettings links, @Nullable TlsLinks tls,
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask, MetadataStore metadata, NodeStatusClient nodes) {}
+
+    /** Starts a node, and returns when its ports are open. */
+    static Node start(NodeConfig config) throws IOException {
+        return new NodeBuilder(config).build();
+    }
+
+    /** Checks the data directory. */
+    private NodeBuilder(NodeConfig config) throws IOException {
+        this.config = config;
+        config.warnings().forEach(LOG::warn);
+        DiskSync.createDirectories(config.dir());
+        tls = Tls.start(config::value, config.tlsLinks());
+        String nodeId = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
+        ClusterVersion level = ClusterVersion.of(config.dir());
+        ClusterMap map = StartMap.of(config, nodeId);
+        initialMap = InitialMap.check(config.dir(), map, group -> SlotsUsed.of(group, config.databases()));
+        identity = new NodeView.Identity(nodeId, new LeaderTable(map), level, FirstSlots.of(config.dir(), map));
+        self = Objects.requireNonNull(map.node(nodeId));
+        LocalReplicas.verify(config.dir(), map, self);
+        settings = config.settings();
+        node = new Node(settings.number("shutdown-timeout"));
+        credentials = new ClusterCredentials(config, identity);
+        loops = RespServer.newLoops(config.ioThreads(), config.ioTransport());
+        background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("balsa-background").factory());
+    }
+
+    private Node build() throws IOException {
+        node.onClose(() -> {
+            background.shutdown();
+            var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        });
+        // The HTTP port answers probes while the replicas load.
+        HttpPort http = HttpPort.open(HttpConfig.of(config::value), tls, loops);
+        if (http != null) {
+            node.onStop(http::leave);
+            node.onClose(http::close);
+        }
+        Latency latency = trackLatency();
+        Replicas replicas = openReplicas(latency);
+        Routing routing = connect(replicas);
+        ControllerLoop controllers = new ControllerLoop();
+        NodeView.Services services = createServices(replicas, routing, controllers);
+        NodeView view = new NodeView(identity, config, registry, services, frontend::resultNow, node::stop);
+        Administration administration = new Administration(view, settings, latency.slowLog, latency.requests,
+                latency.events, routing.ask::apply, clusterCommands(view, replicas, routing, services));
+        node.onClose(administration::close);
+        Frontend clients = startFrontend(routing, administration);
+        startTasks(replicas, services, controllers);
+        Listeners listeners = new Listeners(config.bind(), clients, loops, tls);
+        node.onClose(listeners::close);
+        node.onClose(services.backups()::close);
+        node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients.clients(), listeners::close));
+        openPorts(listeners, routing.tls);
+        settings.checkAllAreFollowed();
+        if (http != null) {
+            http.serve(administration.metrics(), clients);
+        }
+        ClusterMap map = identity.map();
+        LOG.info("Balsa {} serves: node {}, port {}, tls-port {}, cluster-port {}, {} of {} members, data in {}",
+                Versions.BALSA, identity.nodeId(), config.port(), config.tlsPort(), config.clusterPort(),
+                map.groups().size() == 1 ? "one group" : map.groups().size() + " groups", map.nodes().size(),
+                config.dir());
+        return node;
+    }
+
+    // -- replicas ---------------------------------------------------------------------------------------------------
+
+    private Latency trackLatency() {
+        LatencyEvents events = new LatencyEvents(System::currentTimeMillis);
+        node.onClose(events::close);
+        SlowLog slowLog = new SlowLog(System::currentTimeMillis, this::client);
+        return new Latency(slowLog, events, new SlowRequests(slowLog, events, System::currentTimeMillis, this::client));
+    }
+
+    private NodeState.@Nullable Client client(long id) {
+        return id == 0 ? null : frontend.resultNow().clients().describe(id, NodeState.Client::new);
+    }
+
+    private Replicas openReplicas(Latency latency) throws IOException {
+        GroupSettings groupSettings = new GroupSettings(settings, identity, registry, notifications);
+        var limits = new DumpFile.Limits(
+                config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
+        // The dump has its own thread, so that snapshots do not wait for it with their views open.
+        DumpFile dump = new DumpFile(config.dumpFile(), self.host() + ":" + config.clientPort(), limits, registry,
+                task -> Thread.ofPlatform().daemon().name("balsa-dump").start(task));
+        LocalReplicas local = new LocalReplicas(config, identity, initialMap, groupSettings, loops, openRaft(),
+                new Replica.Surroundings(groupSettings, latency.requests, background, this::onLeader, node::fail),
+                registry);
+        node.onClose(local::close);
+        Staging redisData = FirstStart.begin(config);
+        FirstStart.setRedisFilesAside(config, redisData, dump);
+        local.start();
+        if (redisData != null) {
+            new FirstStart(registry, node::isStopped).run(config, redisData);
+        }
+        return new Replicas(local, groupSettings, dump,
+                new Feeds(registry, settings, () -> Placement.missing(identity.map(), identity.nodeId())));
+    }
+
+    private JRaftHost openRaft() {
+        JRaftHost host = new JRaftHost(
+                new JRaftHost.Listen(config.raftBind().isEmpty() ? self.host() : config.raftBind(), self.raftPort()),
+                RpcConfig.defaults("balsa").withName(self.raftAddress(), config.membersByName())
+                        .withSecret(config.clusterSecret(), credentials::admitsRaftPeer)
+                        .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
+                loops);
+        if (identity.level().isUnfinalized()) {
+            LOG.warn("what is new in this version is not used: {}",
+                    ClusterVersion.unfinalizedReason(identity.level().number()));
+        }
+        // The first version does not know the journal, and would not open the logs after a crash.
+        if (identity.level().number() > ClusterVersion.FIRST) {
+            host.shareLog(config.dir());
+        }
+        host.memberIds(LocalReplicas.ids(identity.map()));
+        if (config.membersByName()) {
+            host.requireOwnName(self.raftAddress());
+        }
+        return host;
+    }
+
+    private void onLeader(int group, long term, String raftAddress) {
+        identity.leaders().onLeader(group, term, raftAddress.isEmpty() ? null : raftAddress);
+        if (!raftAddress.isEmpty() && identity.map().group(group) != null && groupsWithLeader.add(group)
+                && groupsWithLeader.size() == identity.map().groups().size()) {
+            background.execute(this::keepMap);
+        }
+    }
+
+    private void keepMap() {
+        try {
+            initialMap.keep();
+        } catch (IOException e) {
+            LOG.warn("the map cannot be written to {}: {}", config.dir(), e.getMessage());
+        }
+    }
+
+    // -- routing ----------------------------------------------------------------------------------------------------
+
+    private Routing connect(Replicas replicas) {
+        TlsLinks clusterTls = TlsLinks.of(config.value("tls-cluster"), tls);
+        UpstreamSettings links = UpstreamSettings.DEFAULT.withSecret(credentials::linkSecret).withTls(clusterTls);
+        NodeClusterView routes = new NodeClusterView(identity, replicas.feeds::group, links, settings, loops.next());
+        node.onClose(routes::close);
+        BiFunction<String, Args, CompletableFuture<byte[]>> ask =
+                (address, query) -> routes.ask(loops.next(), address, query);
+        ClusterClient cluster = new ClusterClient(identity.leaders(), routes::send, ThreadScheduler.VIRTUAL,
+                () -> replicas.settings.syncsEachBatch() && !replicas.feeds.areOn());
+        return new Routing(routes, links, clusterTls, ask, new MetadataStore(registry.metadataGroup(), cluster),
+                new NodeStatusClient(ask, cluster.scheduler()));
+    }
+
+    // -- services ---------------------------------------------------------------------------------------------------
+
+    private NodeView.Services createServices(Replicas replicas, Routing routing, ControllerLoop controllers) {
+        MetadataStore metadata = routing.metadata;
+        PsyncServer psync = new PsyncServer(registry, config, settings, frontend::resultNow,
+                new ConsistentCuts.Others(identity.nodeId(), identity.leaders(), routing.ask));
+        BackupElection election = new BackupElection(identity, metadata.replica());
+        BackupScheduler backups =
+                new BackupScheduler(settings, psync.origin(), election::isWriter, election::vacancy, config.dir());
+        var migrations = new SlotMigrationController(registry, metadata, settings.number("move-bytes-per-second-max"));
+        LoadBalancer balancer = new LoadBalancer(metadata, routing.nodes, settings.number("balance-after-seconds"));
+        controllers.add(new TransactionRecovery(registry, metadata))
+                .add(new LeaderBalancer(() -> registry.stream()
+                        .map(group -> new LedGroup(group, identity, () -> metadata.cached().groups().policy()))
+                        .toList(),
+                        settings.number("spread-leaders-after-millis")))
+                .add(new MembershipReconciler(identity, registry, metadata, config.dir(), background,
+                        new MembershipReconciler.Others(routing.ask, () -> node.stop(false))))
+                .add(migrations)
+                .add(replicas.local.controller(metadata, routing.routes.elsewhere()))
+                .add(new GroupController(metadata, routing.nodes))
+                .add(new PlacementController(metadata, routing.nodes, settings.number("replace-dead-after-seconds")))
+                .add(balancer)
+                .add(_ -> {
+                    routing.routes.elsewhere().tick(metadata.cached().groups().bootstrapping());
+                    return List.of();
+                });
+        return new NodeView.Services(replicas.dump, psync, backups, () -> migrations.doing(controllers), balancer);
+    }
+
+    private List<AdminRow> clusterCommands(NodeView view, Replicas replicas, Routing routing,
+            NodeView.Services services) {
+        ClusterAdminCommands changes = new ClusterAdminCommands(view, routing.metadata, routing.nodes);
+        List<AdminRow> own = List.of(
+                new AdminRow(InternalCommand.AT, call -> {
+                    call.later();
+                    routing.routes.at(call.request(), call.args().copy(), frontend.resultNow().commands());
+                }),
+                replicas.feeds.row(),
+                new AdminRow("cluster|failover", changes::failover),
+                new AdminRow("cluster|forget", changes::forget),
+                new AdminRow("cluster|meet", new ClusterMeet(view, registry, routing.ask, node::stopToJoin)::run),
+                HeatCommand.row(registry));
+        List<AdminRow> migrations = new MigrationCommands(view, routing.metadata, routing.nodes).table();
+        return Stream.of(own, services.psync().table(), migrations).flatMap(List::stream).toList();
+    }
+
+    private void startTasks(Replicas replicas, NodeView.Services services, ControllerLoop controllers) {
+        settings.onChange("save", value -> {
+            replicas.dump.saveAt(new SavePoints(value));
+            return null;
+        });
+        every(TASK_MILLIS, "save points", () -> {
+            if (Placement.hasAll(identity.map(), identity.nodeId())) {
+                replicas.dump.tick(System.currentTimeMillis());
+            }
+        });
+        every(TASK_MILLIS, "replication stream", services.psync()::tick);
+        every(TASK_MILLIS, "backup scheduler", services.backups()::reconcile);
+        every(EVICTION_MILLIS, "eviction", replicas.settings::evictIfFull);
+        every(TASK_MILLIS, "change feeds", replicas.feeds::reconcile);
+        every(ControllerLoop.TICK_MILLIS, "cluster controllers",
+                () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+        node.onClose(controllers::close);
+    }
+
+    private void every(int millis, String name, Runnable task) {
+        var _ = loops.next().scheduleWithFixedDelay(
+                BackgroundFailures.guarded(name, task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    // -- frontend and ports -----------------------------------------------------------------------------------------
+
+    private Frontend startFrontend(Routing routing, Administration administration) throws IOException {
+        List<CommandSpec> commands = Commands.TABLE.all().stream().map(Command::spec).toList();
+        Frontend made = new Frontend(FrontendDirectives.bind(settings, config), commands, routing.routes,
+                administration.backend());
+        frontend.complete(made);
+        notifications.serve(made, administration.backend());
+        settings.onChange("notify-keyspace-events", value -> {
+            notifications.publish(value, made.channels());
+            return null;
+        });
+        administration.start(loops.next());
+        NodeUsers.start(config, settings, made, routing.metadata);
+        made.members(peer -> MemberAddresses.contain(identity.map(), peer));
+        credentials.usersLoaded(made.users().links());
+        node.onClose(new ChannelLinks(made.channels(), made.invalidations(), routing.links, loops.next(),
+                routing.routes::others)::close);
+        return made;
+    }
+
+    private void openPorts(Listeners listeners, @Nullable TlsLinks clusterTls) throws IOException {
+        if (!config.value("unixsocket").isEmpty()) {
+            listeners.open(SocketFile.of(config.unixSocket(), config::value));
+        }
+        listeners.followPort(settings, config.members().size() < 2);
+        listeners.follow(settings, config.tlsLinks());
+        listeners.open(config.clusterPort() == 0 ? -1 : config.clusterPort(), Mode.CLUSTER,
+                clusterTls == null ? null : clusterTls.accepting(Tls.Port.CLUSTER));
+    }
+}

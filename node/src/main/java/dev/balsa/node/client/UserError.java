@@ -1,8 +1,0 @@
-package dev.balsa.node.client;
-
-/** Something that the user can mend; the message says what and how. Shown without a stack trace. */
-public class UserError extends RuntimeException {
-    public UserError(String message) {
-        super(message);
-    }
-}

@@ -1,0 +1,75 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request;
+import java.util.function.BiConsumer;
+
+/** The checks that a request passes before it is queued, in their order. The group's loop owns the instance. */
+final class Admission {
+    private final GroupContext group;
+    private final FeatureGate features;
+    private final WaitingClients blocked;
+    private final Eviction eviction;
+    private final ProposalQueue proposals;
+    private final ReadPath reads;
+    private final Housekeeping housekeeping;
+    private final SlotLockQueue locks;
+    private final BiConsumer<Request, Args> readmit = this::accept;
+
+    Admission(GroupContext group, FeatureGate features, WaitingClients blocked, Eviction eviction,
+            ProposalQueue proposals, Housekeeping housekeeping) {
+        this.group = group;
+        this.features = features;
+        this.blocked = blocked;
+        this.eviction = eviction;
+        this.proposals = proposals;
+        this.housekeeping = housekeeping;
+        reads = new ReadPath(group, proposals, eviction, housekeeping);
+        locks = new SlotLockQueue(group.loop, () -> group.runner.state().transactions(),
+                group.config.waitingMaxBytes(), readmit);
+    }
+
+    SlotLockQueue locks() {
+        return locks;
+    }
+
+    void accept(Request request, Args args) {
+        // A follower's view of the locks may be stale, so a request for the leader does not wait here.
+        boolean served = group.leads() || request.followerMayServe();
+        if (group.scripts.tryIntercept(request, args, readmit) || served && locks.tryIntercept(request, args)) {
+            return;
+        }
+        housekeeping.changed();
+        String refusal = request.spec().has(CommandFlag.BLOCKING) ? blocked.refusal(group.config.blockedClientsMax())
+                : features.refusal(request.spec(), group.raft);
+        if (!group.isOpen()) {
+            request.notExecuted(new Request.Refusal.NotLeader(""), args);
+        } else if (!refusal.isEmpty()) {
+            Refusals.error(request, refusal);
+        } else if (request.spec().isWrite() && !group.runner.onlyReads(request.spec(), args)) {
+            acceptWrite(request, args);
+        } else {
+            reads.accept(request, args);
+        }
+    }
+
+    private void acceptWrite(Request request, Args args) {
+        int bytes = args.end() - args.start();
+        if (!group.leads()) {
+            group.refuseNotLeader(request, args);
+        } else if (bytes > group.config.commandMaxBytes()) {
+            Refusals.tooLong(request, bytes, group.config.commandMaxBytes());
+        } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())) {
+            return;
+        } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
+            Refusals.error(request, group.environment.outOfMemory());
+        } else if (!proposals.hasRoomFor(bytes)) {
+            request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
+        } else if (bytes > LongWrites.WHOLE_MAX_BYTES) {
+            proposals.addLong(request, eviction.allows(request, args));
+        } else {
+            proposals.add(request, eviction.allows(request, args));
+        }
+    }
+}

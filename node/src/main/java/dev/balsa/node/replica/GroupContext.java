@@ -1,0 +1,60 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.raft.RaftGroup;
+import io.netty.channel.EventLoop;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The role of a replica, and the services that all parts of its {@link SlotGroup} share. Owned by the group's loop. */
+final class GroupContext {
+    enum Role { FOLLOWER, LEADER, CLOSED }
+
+    final SlotGroupConfig config;
+    final EventLoop loop;
+    final GroupEnvironment environment;
+    final EntryRunner runner;
+    final LogClock clock;
+    final SeedSequence seeds;
+    final Batch.Pool batches = new Batch.Pool();
+    final ApplyQueue applied;
+    final Refusals refusals;
+    final ScriptWatch scripts;
+
+    /** Null until the log has been opened. */
+    @Nullable RaftGroup raft;
+    private Role role = Role.FOLLOWER;
+
+    GroupContext(SlotGroupConfig config, EventLoop loop, GroupEnvironment environment, EntryRunner runner, long seed) {
+        this.config = config;
+        this.loop = loop;
+        this.environment = environment;
+        this.runner = runner;
+        clock = new LogClock(environment.wallMillis(), runner::nanos);
+        seeds = new SeedSequence(seed);
+        applied = new ApplyQueue(loop, config.applyQueueMaxBytes());
+        refusals = new Refusals(environment);
+        scripts = new ScriptWatch(loop, environment, clock, seeds, applied);
+    }
+
+    void become(Role next) {
+        role = role == Role.CLOSED ? role : next;
+    }
+
+    boolean leads() {
+        return role == Role.LEADER;
+    }
+
+    boolean isOpen() {
+        return raft != null && role != Role.CLOSED;
+    }
+
+    RaftGroup log() {
+        return Objects.requireNonNull(raft, "the group is not open");
+    }
+
+    void refuseNotLeader(Request request, Args args) {
+        refusals.notLeader(request, args, log().leadership().leader());
+    }
+}

@@ -1,0 +1,226 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.raft.Proposal;
+import dev.balsa.raft.RaftFailure;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects a leader's commands into batches and proposes each batch as one entry (group commit). Commands that arrive
+ * while the entries in flight are at their limit join the next batch, so batches grow with the load and no timer adds
+ * delay. The group's loop owns the queue.
+ */
+final class ProposalQueue {
+    private final GroupContext group;
+    private final FeatureGate features;
+    private final ReadRounds reads;
+    private final InFlightProposals inFlight;
+    private final LongWrites longWrites;
+    private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+    private final Runnable flush = this::flush;
+    private long waitingBytes;
+    private boolean flushScheduled;
+    /** Set while proposals are paused; completes when no entry is in flight. */
+    private @Nullable CompletableFuture<Void> paused;
+
+    ProposalQueue(GroupContext group, FeatureGate features) {
+        this.group = group;
+        this.features = features;
+        reads = new ReadRounds(group, this::retryAfterTick, this::scheduleFlushIfNeeded);
+        inFlight = new InFlightProposals(group, this::onAbandoned, this::onFailed);
+        longWrites = new LongWrites(group, features, this);
+    }
+
+    /** Returns the reads that share the flush of this queue, and that its entries may answer. */
+    ReadRounds reads() {
+        return reads;
+    }
+
+    boolean hasRoomFor(int bytes) {
+        return waitingBytes + (bytes > LongWrites.WHOLE_MAX_BYTES ? 0 : bytes) <= group.config.waitingMaxBytes();
+    }
+
+    boolean mayPropose() {
+        return group.leads() && group.raft != null && paused == null;
+    }
+
+    void addLong(Request request, Args args) {
+        longWrites.add(request, args);
+    }
+
+    void add(Request request, Args args) {
+        int bytes = args.end() - args.start();
+        waitingBytes += bytes;
+        openBatch(bytes).addWrite(request, args);
+        scheduleFlush();
+    }
+
+    /** Adds a read that must run after the writes which are queued now. */
+    void addRead(Request request, Args args) {
+        openBatch(args.end() - args.start()).addRead(request, args);
+        scheduleFlush();
+    }
+
+    /** Adds the command that runs a long write whose parts the log has. */
+    void addLastPart(LongWrites.Write write) {
+        Batch batch = group.batches.take();
+        batch.addLong(write);
+        waitingBytes += batch.writeBytes();
+        waiting.add(batch);
+        scheduleFlush();
+    }
+
+    /** Advances the log time with an empty entry, unless another entry is about to. */
+    void tick() {
+        if (inFlight.isEmpty() && waiting.isEmpty()) {
+            Batch tick = group.batches.take();
+            tick.tick();
+            waiting.add(tick);
+            scheduleFlush();
+        }
+    }
+
+    private Batch openBatch(int bytes) {
+        Batch last = waiting.peekLast();
+        if (last == null || last.size() >= group.config.entryMaxCommands()
+                || !last.isEmpty() && last.bytes() + bytes > group.config.entryMaxBytes()) {
+            last = group.batches.take().under(group.runner.state().slots().version());
+            waiting.add(last);
+        }
+        return last;
+    }
+
+    void scheduleFlushIfNeeded() {
+        if (!waiting.isEmpty() || reads.hasWaiting()) {
+            scheduleFlush();
+        }
+    }
+
+    void scheduleFlush() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            group.loop.execute(flush); // After the sockets of this turn, so that their commands share an entry.
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        if (group.raft == null || group.scripts.isRunning()) {
+            return; // Opening the log, or the end of the script's entry, schedules the next flush.
+        }
+        while (mayPropose() && inFlight.size() < group.config.entriesInFlightMax() && !waiting.isEmpty()) {
+            propose(waiting.remove());
+        }
+        reads.startIfPossible(group.log());
+    }
+
+    private void propose(Batch batch) {
+        waitingBytes -= batch.writeBytes();
+        if (batch.hasNoEntry()) {
+            if (inFlight.isEmpty()) {
+                reads.takeOver(batch);
+                return;
+            }
+            // These reads follow writes that are in flight, so an empty entry keeps their place.
+            batch.tick();
+        }
+        features.mark(batch, group.log());
+        long millis = group.clock.nowMillis();
+        inFlight.propose(group.log(), batch, batch.finish(millis, group.seeds.next()), millis, reads.unanswered());
+    }
+
+    /**
+     * Retries a read that has met a key which has expired by the clock but not by the log. The log time must advance
+     * first, so that the key stays expired after a failover to a node with a slow clock. The read runs again before the
+     * entry in flight if that entry's time is late enough, or else behind a tick ahead of the queue. A read from
+     * between the writes of its connection always runs before the entry in flight, which may hold the next write.
+     */
+    private void retryAfterTick(Request request, Args args) {
+        Batch again = group.batches.take();
+        again.addRead(request, args);
+        InFlightProposals.Entry next = inFlight.first();
+        if (next == null || !request.followsWrite() && next.millis < group.clock.nowMillis()) {
+            again.tick();
+            waiting.addFirst(again);
+            scheduleFlush();
+        } else {
+            next.answerBefore(new ReadRound(again, true));
+        }
+    }
+
+    /** Applies a committed entry, and answers its requests if this replica has proposed it. */
+    void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
+        InFlightProposals.Entry own = inFlight.take(data, proposal);
+        if (own != null) {
+            group.runner.beginEntry(term, data);
+            reads.answer(own.readsBefore);
+            group.runner.apply(index, own.batch);
+            onAnswered(own.batch);
+        } else {
+            group.runner.apply(index, term, data);
+            if (proposal instanceof LongWrites.Part part) {
+                part.applied();
+                signalIfIdle();
+            }
+        }
+    }
+
+    private void onAbandoned(List<ReadRound> readsBefore, RaftFailure failure) {
+        readsBefore.stream().filter(round -> round.leftToEntry).forEach(round -> reads.refuse(round, failure));
+        signalIfIdle();
+        scheduleFlushIfNeeded();
+    }
+
+    private void onFailed(InFlightProposals.Entry entry, RaftFailure failure) {
+        group.refusals.all(entry.batch, entry.data, failure);
+        onAnswered(entry.batch);
+    }
+
+    private void onAnswered(Batch batch) {
+        LongWrites.Write longWrite = batch.longWrite();
+        group.batches.giveBack(batch);
+        if (longWrite != null) {
+            longWrites.ended(longWrite);
+        }
+        signalIfIdle();
+    }
+
+    /** Queues writes until {@link #resume}. The future completes when the outcome of all earlier writes is known. */
+    void pause(CompletableFuture<Void> idle) {
+        paused = idle;
+        signalIfIdle();
+    }
+
+    void resume() {
+        paused = null;
+        longWrites.goOn();
+        scheduleFlushIfNeeded();
+    }
+
+    void signalIfIdle() {
+        if (paused != null && inFlight.isEmpty() && !longWrites.inFlight()) {
+            paused.complete(null);
+        }
+    }
+
+    /** Refuses the commands that have not been proposed. */
+    void refuseAll(RaftFailure why) {
+        while (!waiting.isEmpty()) {
+            Batch batch = waiting.remove();
+            waitingBytes -= batch.writeBytes();
+            group.refusals.all(batch, batch.hasNoEntry() ? null : batch.finish(0, 0), why);
+            group.batches.giveBack(batch);
+        }
+        longWrites.stop(why);
+    }
+
+    /** See {@link InFlightProposals#loseSight}. */
+    void loseSight() {
+        inFlight.loseSight();
+    }
+}

@@ -1,0 +1,522 @@
+package dev.balsa.node.replica;
+
+import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.replica.keystats.HeapShare;
+import dev.balsa.node.replica.keystats.KeyCensus;
+import dev.balsa.node.replica.keystats.KeyCounts;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.StateSnapshot;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.raft.GroupStatus;
+import dev.balsa.raft.RaftFailure;
+import dev.balsa.raft.RaftGroup;
+import dev.balsa.raft.StateMachine;
+import io.netty.channel.EventLoop;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life cycle of one group's replica in this process, and the operations that other threads may ask of it. Every
+ * access to the state runs on the group's loop.
+ */
+public final class Replica implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+    /**
+     * Entries in flight take milliseconds; if they do not, a disk or a network stands still, and this is no time to
+     * move.
+     */
+    private static final long QUIET_MAX_MILLIS = 500;
+
+    private final ClusterMap.Group spec;
+    private final SlotGroup slots;
+    private final SlotGroupStateMachine machine;
+    private final SlotGroupStateMachine.Views views = new SlotGroupStateMachine.Views();
+    private final ExecutorService background;
+    private final SavedState saved = new SavedState();
+    private final CompletableFuture<Void> leading = new CompletableFuture<>();
+    private final KeyCensus census;
+    private final GroupLoad load;
+    private final AtomicBoolean transferringLeadership = new AtomicBoolean();
+    private volatile RaftGroup raft;
+    private volatile GroupStats stats;
+    private final List<Consumer<ClusterMetadata>> metadataWatchers = new ArrayList<>();
+    private SlotStates.Listener slotsListener = slots -> {};
+    private int heldVersion;
+    private volatile BitSet held;
+    private volatile ClusterMetadata cluster = ClusterMetadata.NONE;
+
+    /**
+     * What the replicas of a process share.
+     *
+     * @param background one thread that writes snapshots and computes digests
+     * @param onFailure ends the process
+     */
+    public record Surroundings(
+            GroupEnvironment environment,
+            CommandObserver observer,
+            ExecutorService background,
+            LeaderListener leaders,
+            Consumer<Throwable> onFailure) {}
+
+    /** Listener for the leader of each group. Thread-safe. */
+    @FunctionalInterface
+    public interface LeaderListener {
+        /** @param raftAddress empty if no leader is known */
+        void onLeader(int group, long term, String raftAddress);
+    }
+
+    /** @param self the Raft address of this node */
+    @SuppressWarnings("NullAway.Init")
+    public Replica(
+            ClusterMap.Group spec, SlotGroupConfig config, EventLoop loop, Surroundings shared, String self,
+            long seed) {
+        this.spec = spec;
+        this.held = spec.slotSet();
+        this.background = shared.background();
+        ReplicaState empty = newState(config);
+        ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
+        this.load = new GroupLoad(loop, shared.observer());
+        EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, shared.environment()::nanos, reach);
+        this.slots = new SlotGroup("g" + spec.id(), config, loop, shared.environment(), runner, seed);
+        this.stats = GroupStats.of(runner);
+        slots.onChange(this::publish);
+        this.machine = new SlotGroupStateMachine(
+                slots,
+                config,
+                new SlotGroupStateMachine.Parts(
+                        () -> newState(config),
+                        background,
+                        new SnapshotTrigger(config.snapshotLogBytes(), this::saveQuietly),
+                        views,
+                        saved,
+                        (term, address) -> {
+                            if (address.equals(self)) {
+                                leading.complete(null);
+                            }
+                            shared.leaders().onLeader(spec.id(), term, address);
+                        },
+                        self,
+                        shared.onFailure()));
+        this.census = new KeyCensus(loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
+    }
+
+    /** Returns what the log of this replica must be started with. */
+    public StateMachine machine() {
+        return machine;
+    }
+
+    /** Connects the replica to its log, before any other use. */
+    public void open(RaftGroup log) {
+        raft = log;
+        loop().execute(() -> slots.open(log));
+    }
+
+    private ReplicaState newState(SlotGroupConfig config) {
+        ReplicaState made = new ReplicaState(config.databases(), config.arenaMaxBytes());
+        made.slots().listener(now -> {
+            if (made == state()) {
+                slotsListener.arrived(now);
+            }
+        });
+        return made;
+    }
+
+    public ClusterMap.Group spec() {
+        return spec;
+    }
+
+    public int id() {
+        return spec.id();
+    }
+
+    public EventLoop loop() {
+        return slots.loop();
+    }
+
+    /** Returns the request path. */
+    public SlotGroup backend() {
+        return slots;
+    }
+
+    public boolean isLeader() {
+        return raft.leadership().isLeader();
+    }
+
+    /** Returns the state; only on the group's loop. */
+    public ReplicaState state() {
+        return slots.state();
+    }
+
+    /** Returns the index of the last applied entry; only on the group's loop. */
+    public long appliedIndex() {
+        return slots.runner().appliedIndex();
+    }
+
+    public ApplyListeners listeners() {
+        return slots.runner().listeners();
+    }
+
+    /** Makes the commits of cross-group transactions wait, or lets them continue. */
+    public void pauseCommits(boolean paused) {
+        loop().execute(() -> slots.locks().commitsWait(paused));
+    }
+
+    public RaftGroup raft() {
+        return raft;
+    }
+
+    public SavedState saved() {
+        return saved;
+    }
+
+    public GroupTimes times() {
+        return slots.runner().times;
+    }
+
+    /** Returns the statistics: as of now on the group's own loop, up to a tenth of a second old elsewhere. */
+    public GroupStats stats() {
+        return loop().inEventLoop() ? GroupStats.of(slots.runner()) : stats;
+    }
+
+    /** Bytes of keys, values and tables; a little behind on other threads than the group's loop. */
+    public long usedBytes() {
+        return loop().inEventLoop() ? state().usedBytes() : stats.usedBytes();
+    }
+
+    /** Those of {@link #usedBytes} that are not about to be given back. */
+    public long neededBytes() {
+        if (loop().inEventLoop()) {
+            return state().usedBytes() - slots.keyspace().leavingBytes();
+        }
+        GroupStats seen = stats;
+        return seen.usedBytes() - seen.leavingBytes();
+    }
+
+    /** What its tables count for in their {@link HeapShare}; unless {@code exactly} is possible, a little behind. */
+    public long heapBytes(boolean exactly) {
+        return exactly && loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : stats.heapBytes();
+    }
+
+    /** The policy of eviction may have changed. */
+    public void evictionChanged() {
+        loop().execute(slots::evictionChanged);
+    }
+
+    /** Whether dead keys are removed from memory without being touched; no reply depends on it. */
+    public void expiry(Expiry when) {
+        loop().execute(() -> slots.housekeeping().expiry(when));
+    }
+
+    private void publish() {
+        stats = GroupStats.of(slots.runner());
+        if (heldVersion != stats.slotsVersion()) {
+            heldVersion = stats.slotsVersion();
+            held = state().slots().held();
+        }
+        census.changed();
+        if (!cluster.equals(state().cluster())) {
+            cluster = state().cluster();
+            metadataWatchers.forEach(watcher -> watcher.accept(cluster));
+        }
+    }
+
+    /** Calls the watcher on the group's loop: at once, and at most a tenth of a second after each change. */
+    public void watchMetadata(Consumer<ClusterMetadata> watcher) {
+        loop().execute(() -> {
+            publish();
+            metadataWatchers.add(watcher);
+            watcher.accept(cluster);
+        });
+    }
+
+    /** Returns the cluster metadata, which only group 0 has. The value may be a tenth of a second old. */
+    public ClusterMetadata cluster() {
+        return cluster;
+    }
+
+    /** Runs a linearizable read of the state. */
+    public <T> CompletableFuture<T> newest(Function<ReplicaState, T> read) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        raft.readIndex(new RaftGroup.ReadDone() {
+            @Override
+            public void ready(long index) {
+                inspect(read, answer);
+            }
+
+            @Override
+            public void failed(RaftFailure failure) {
+                answer.completeExceptionally(
+                        new IllegalStateException("group " + spec.id() + " does not answer: " + failure));
+            }
+        });
+        return answer;
+    }
+
+    /** Reads the local state between two entries. */
+    public <T> CompletableFuture<T> between(Function<ReplicaState, T> read) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        inspect(read, answer);
+        return answer;
+    }
+
+    private <T> void inspect(Function<ReplicaState, T> read, CompletableFuture<T> answer) {
+        slots.applied().execute(() -> {
+            try {
+                answer.complete(read.apply(state()));
+            } catch (RuntimeException bug) {
+                answer.completeExceptionally(bug);
+            }
+        });
+    }
+
+    /** Whether what is committed has long been waiting to be applied, as after a start. */
+    public boolean isBehind() {
+        return machine.isBehind();
+    }
+
+    /** What its clients have it do. */
+    public GroupLoad load() {
+        return load;
+    }
+
+    /** Counts the changes of its slots; 0: there was none. A little behind. */
+    public int slotsVersion() {
+        return stats.slotsVersion();
+    }
+
+    /** The slots that the group has, a little behind; not to be changed. */
+    public BitSet heldSlots() {
+        return held;
+    }
+
+    /** Calls the listener on the group's loop: at once, and whenever slots have arrived. */
+    public void onSlots(SlotStates.Listener listener) {
+        loop().execute(() -> {
+            slotsListener = listener;
+            listener.arrived(state().slots());
+        });
+    }
+
+    /**
+     * Hands leadership to another member, between two entries: writes wait meanwhile, and none of them loses its
+     * outcome.
+     *
+     * @param raftAddress of the member
+     * @return true when another leads; false or a failure when this one goes on, also while it is being handed over
+     *     already
+     */
+    public CompletableFuture<Boolean> transferLeadership(String raftAddress) {
+        if (!transferringLeadership.compareAndSet(false, true)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return pauseWrites().orTimeout(QUIET_MAX_MILLIS, TimeUnit.MILLISECONDS)
+                .thenCompose(done -> raft.transferLeadership(raftAddress))
+                .whenCompleteAsync((moved, failure) -> {
+                    slots.release();
+                    transferringLeadership.set(false);
+                }, loop());
+    }
+
+    /**
+     * Raft address of the member to hand over to: of those who may lead and are alive the one that has most of the log;
+     * null: there is none.
+     */
+    public @Nullable String successor(Predicate<String> may) {
+        return raft.status().followers().stream()
+                .filter(follower -> follower.alive() && may.test(follower.peer()))
+                .max(Comparator.comparingLong(GroupStatus.Follower::matchIndex))
+                .map(GroupStatus.Follower::peer)
+                .orElse(null);
+    }
+
+    /** Writes that come wait from now on. Completes when the outcome of all before is known. */
+    public CompletableFuture<Void> pauseWrites() {
+        CompletableFuture<Void> quiet = new CompletableFuture<>();
+        loop().execute(() -> slots.quiesce(quiet));
+        return quiet;
+    }
+
+    /** Ends {@link #pauseWrites}. */
+    public void resumeWrites() {
+        loop().execute(slots::release);
+    }
+
+    // -- snapshots ------------------------------------------------------------------------------------------------
+
+    /** Takes a snapshot and compacts the log; joins the one being written if there is one. */
+    public CompletableFuture<Void> save() {
+        return saved.joinOrStart(() -> raft.snapshot());
+    }
+
+    private void saveQuietly() {
+        CompletableFuture<Void> unused = save().whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.warn("group {}: snapshot failed: {}", slots.name(), failure.toString());
+                loop().execute(machine::snapshotFailed);
+            }
+        });
+    }
+
+    /** This node's settings have changed. */
+    public void shareSettings() {
+        loop().execute(slots::shareSettings);
+    }
+
+    /** CONFIG RESETSTAT. */
+    public void resetCounts() {
+        loop().execute(() -> {
+            slots.runner().resetCounts();
+            slots.housekeeping().changed();
+        });
+    }
+
+    // -- looking at the data --------------------------------------------------------------------------------------
+
+    /** Waits until this replica leads: only sensible in a group of one. */
+    public void awaitLeadership() {
+        leading.join();
+    }
+
+    /**
+     * A digest of all live keys and values, and the index that it is the state after. Fails while another view is being
+     * read.
+     */
+    public CompletableFuture<Digest> digest() {
+        CompletableFuture<Digest> result = new CompletableFuture<>();
+        loop().execute(() -> {
+            if (slots.scripts().isRunning() || !views.tryOpen()) {
+                result.completeExceptionally(new IllegalStateException("a script runs, or a snapshot is being written: try again"));
+                return;
+            }
+            long index = slots.runner().appliedIndex();
+            StateSnapshot view = state().snapshot();
+            background.execute(() -> digest(view, index, result));
+        });
+        return result;
+    }
+
+    private void digest(StateSnapshot view, long index, CompletableFuture<Digest> result) {
+        try {
+            result.complete(new Digest(index, view.digest().toString()));
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+        } finally {
+            loop().execute(() -> {
+                view.close();
+                views.closed();
+            });
+        }
+    }
+
+    /**
+     * A view of the data between two entries. Fails while another view is being read: try again.
+     *
+     * @param moment runs on the group's loop at the same moment
+     */
+    public CompletableFuture<View> view(Runnable moment) {
+        CompletableFuture<View> result = new CompletableFuture<>();
+        loop().execute(() -> {
+            if (slots.scripts().isRunning() || !views.tryOpen()) {
+                result.completeExceptionally(
+                        new IllegalStateException("a script runs, or a snapshot is being written"));
+                return;
+            }
+            StateSnapshot data = state().snapshot();
+            moment.run();
+            result.complete(new View(spec.id(), data, state().usedBytes(), () -> loop().execute(() -> {
+                data.close();
+                views.closed();
+            })));
+        });
+        return result;
+    }
+
+    /**
+     * Read by one thread, which closes it.
+     *
+     * @param usedBytes that the data take in memory
+     * @param end gives it back
+     */
+    public record View(int group, StateSnapshot state, long usedBytes, Runnable end) implements AutoCloseable {
+        @Override
+        public void close() {
+            end.run();
+        }
+    }
+
+    /** @param index the applied index that {@code hex} is the state after */
+    public record Digest(long index, String hex) {}
+
+    /** Which keys take the memory, as far as that is known; null where the group is not led. */
+    public CompletableFuture<@Nullable KeyCounts> keyCounts() {
+        return onLoop(census::counts);
+    }
+
+    /** What was known when all keys were counted last; null: never, or the group is not led here. */
+    public @Nullable KeyCounts lastKeyCounts() {
+        return census.lastCounts();
+    }
+
+    /** Number of keys of a slot in database 0. */
+    public CompletableFuture<Long> countKeysInSlot(int slot) {
+        return onLoop(() -> (long) slots.keyspace().database(0).sizeOfSlot(slot));
+    }
+
+    /** At most {@code count} keys of a slot in database 0. */
+    public CompletableFuture<List<byte[]>> keysInSlot(int slot, int count) {
+        return onLoop(() -> {
+            List<byte[]> keys = new ArrayList<>();
+            var database = slots.keyspace().database(0);
+            database.scanSlot(slot, count, ref -> {
+                if (keys.size() < count) {
+                    byte[] key = new byte[database.keyLength(ref)];
+                    MemorySegment.copy(
+                            database.segment(), ValueLayout.JAVA_BYTE, database.keyOffset(ref), key, 0, key.length);
+                    keys.add(key);
+                }
+            });
+            return keys;
+        });
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> onLoop(Supplier<T> work) {
+        if (loop().inEventLoop()) {
+            return CompletableFuture.completedFuture(work.get());
+        }
+        return CompletableFuture.supplyAsync(work, loop());
+    }
+
+    /** Closes a replica whose group has ended: who still waits for an answer asks another group. */
+    public void end() {
+        loop().submit(slots::leaderStop).syncUninterruptibly();
+        close();
+    }
+
+    @Override
+    public void close() {
+        loop().submit(() -> {
+            census.close();
+            slots.close();
+        }).syncUninterruptibly();
+        raft.close();
+        loop().submit(machine::close).syncUninterruptibly();
+    }
+}

@@ -1,0 +1,162 @@
+package dev.balsa.node.reshard;
+
+import static dev.balsa.proto.resp.RequestBytes.words;
+
+import dev.balsa.node.controller.ClusterClient;
+import dev.balsa.node.controller.Controller;
+import dev.balsa.node.controller.ControllerLoop;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Drives slot migration in the groups that this node leads: it exports the requested slots, aborts stalled imports, and
+ * updates the map when slots have arrived.
+ */
+public final class SlotMigrationController implements Controller {
+    /** An import is aborted after so many rounds without progress; a batch takes seconds. */
+    private static final int ROUNDS_WITHOUT_PROGRESS = 30;
+    /** The next batch of a request begins sooner, so that the map changes once for the whole request. */
+    private static final int CALM_ROUNDS = 2;
+
+    private final ReplicaRegistry hosted;
+    private final MetadataStore metadata;
+    private final ClusterClient cluster;
+    private final LongSupplier bytesPerSecond;
+    private final Map<Integer, Watch> watches = new ConcurrentSkipListMap<>();
+
+    /** A group as it was seen. Owned by one thread at a time. */
+    private static final class Watch {
+        private final SlotMigration sender;
+        private long progress;
+        private int roundsWithoutProgress;
+        private int calmRounds;
+
+        Watch(SlotMigration sender) {
+            this.sender = sender;
+        }
+    }
+
+    /** The migration state of a group. */
+    private record Seen(boolean sends, SortedMap<Integer, Long> arriving, long progress, BitSet held) {
+        static Seen of(SlotStates slots) {
+            return new Seen(slots.outgoing() != null || !slots.orders().isEmpty(), slots.open(), slots.progress(),
+                    slots.held());
+        }
+    }
+
+    /**
+     * @param hosted the groups that have a replica here; they come and go
+     * @param bytesPerSecond that a group sends at most
+     */
+    public SlotMigrationController(ReplicaRegistry hosted, MetadataStore metadata, LongSupplier bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+        this.hosted = hosted;
+        this.metadata = metadata;
+        this.cluster = metadata.cluster();
+        hosted.forEach(this::watch);
+    }
+
+    private Watch watch(Replica group) {
+        return watches.computeIfAbsent(group.id(), id -> {
+            group.onSlots(now -> cluster.leaders().owners().arrived(id, now));
+            return new Watch(new SlotMigration(new HostedSource(group, cluster, bytesPerSecond)));
+        });
+    }
+
+    @Override
+    public long backoffMaxMillis() {
+        return 16_000;
+    }
+
+    @Override
+    public List<Step> reconcile(long nowMillis) {
+        watches.keySet().removeIf(id -> hosted.find(id).isEmpty());
+        List<Step> steps = new ArrayList<>();
+        for (Replica group : hosted) {
+            Watch watch = watch(group);
+            if (group.slotsVersion() != 0 && group.isLeader()) {
+                steps.add(cluster.scheduler().step(stepName(group), () -> step(group, watch)));
+            }
+        }
+        return steps;
+    }
+
+    private static String stepName(Replica group) {
+        return "slot migration in group " + group.id();
+    }
+
+    private void step(Replica group, Watch watch) throws IOException, InterruptedException {
+        Seen seen = cluster.await(group.newest(now -> Seen.of(now.slots())));
+        if (seen.sends) {
+            watch.calmRounds = 0;
+            watch.sender.run();
+        } else if (!seen.arriving.isEmpty()) {
+            watch.calmRounds = 0;
+            watch.sender.rest();
+            awaitArrival(group, watch, seen);
+        } else {
+            watch.sender.rest();
+            correctMap(group, watch, seen);
+        }
+    }
+
+    /** What the groups that are led here send, and what holds it up: a sentence each. Any thread may ask. */
+    public List<String> doing(ControllerLoop loop) {
+        List<String> lines = new ArrayList<>();
+        for (Replica group : hosted) {
+            Watch watch = watches.get(group.id());
+            String doing = watch == null || !group.isLeader() ? "" : watch.sender.doing();
+            if (watch != null && !doing.isEmpty()) {
+                String failure = loop.failure(stepName(group));
+                lines.add("group " + group.id() + ": " + doing
+                        + (failure.isEmpty() ? "" : "; it was held up, and is tried again: " + failure));
+            }
+        }
+        return lines;
+    }
+
+    /** Aborts an import that has stalled: its source may have failed, and the next leader may have kept the slots. */
+    private void awaitArrival(Replica group, Watch watch, Seen seen) throws IOException, InterruptedException {
+        watch.roundsWithoutProgress = seen.progress == watch.progress ? watch.roundsWithoutProgress + 1 : 0;
+        watch.progress = seen.progress;
+        if (watch.roundsWithoutProgress > ROUNDS_WITHOUT_PROGRESS) {
+            for (Map.Entry<Integer, Long> arrival : seen.arriving.entrySet()) {
+                cluster.call(group.id(),
+                        InternalCommand.SLOTS.words("REFUSE", arrival.getKey(), arrival.getValue()));
+            }
+        }
+    }
+
+    private void correctMap(Replica group, Watch watch, Seen seen) throws IOException, InterruptedException {
+        int id = group.id();
+        ClusterMap.Group row = cluster.leaders().map().group(id);
+        BitSet wrong = seen.held;
+        if (row != null) {
+            wrong = (BitSet) seen.held.clone();
+            wrong.andNot(row.slotSet());
+        }
+        watch.calmRounds = row == null || wrong.isEmpty() ? 0 : watch.calmRounds + 1;
+        if (watch.calmRounds < CALM_ROUNDS) {
+            return;
+        }
+        ClusterMap map = metadata.map(metadata.read());
+        ClusterMap corrected = map.withSlots(id, seen.held);
+        if (!corrected.equals(map)) {
+            // After a conflict, the next round retries.
+            var _ = metadata.compareAndSet(corrected);
+        }
+        watch.calmRounds = 0;
+    }
+}

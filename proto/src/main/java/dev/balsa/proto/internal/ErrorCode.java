@@ -1,0 +1,55 @@
+package dev.balsa.proto.internal;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The beginnings of the error replies that another process interprets. The text after them is free. */
+public enum ErrorCode {
+    /** The group cannot take part in a two-phase commit, and nothing has happened. */
+    NO_TRANSACTIONS("NOLOAN"),
+    /** The values of a prepare exceed its limit. The slots are locked all the same. */
+    TOO_LARGE("TOOLARGE"),
+    /** The coordinator group has aborted the transaction. */
+    ABORTED("VOID"),
+    /** The coordinator group no longer knows the outcome. */
+    OUTCOME_EXPIRED("LOST"),
+    /** The transaction has committed, but its reply was too long to be kept. */
+    REPLY_DROPPED("LOST the reply"),
+    /** A write may or may not take effect. Only proxies get this reply; a client's connection is closed instead. */
+    OUTCOME_UNKNOWN("UNKNOWN The command may or may not take effect"),
+    /** The node is of a release that lacks the message. */
+    UNSUPPORTED("ERR unknown subcommand"),
+    TRY_AGAIN("TRYAGAIN");
+
+    private static final Pattern SLOT_MOVING = Pattern.compile(slotMoving("([0-9]{1,5})"));
+
+    private final String prefix;
+
+    ErrorCode(String prefix) {
+        this.prefix = prefix;
+    }
+
+    /** Returns the error line, without its minus. */
+    public String line() {
+        return prefix;
+    }
+
+    public String line(String detail) {
+        return prefix + " " + detail;
+    }
+
+    public boolean matches(String line) {
+        return line.startsWith(prefix);
+    }
+
+    /** Returns the error for a request whose slot the group does not own. Proxies parse the whole sentence. */
+    public static String slotMoving(Object slot) {
+        return "TRYAGAIN slot " + slot + " is moving to another group";
+    }
+
+    /** Returns the slot that {@link #slotMoving} names, or -1 for any other error. */
+    public static int movingSlot(String line) {
+        Matcher matcher = SLOT_MOVING.matcher(line);
+        return matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
+    }
+}

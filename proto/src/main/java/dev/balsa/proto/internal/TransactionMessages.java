@@ -1,0 +1,116 @@
+package dev.balsa.proto.internal;
+
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/*
+ *   to each participant   LEND id coordinator maxBytes timeout scope watched (database key mark)*watched key ...
+ *                           -> (database key expireAt value) of each key that exists; nil: a watched key has changed
+ *                         PEEK command ...             a read of a group that is locked as a whole
+ *   to the coordinator    SETTLE, as CommitRequest shows it; SETTLEFREE if the command needs no memory
+ *                           -> the command's reply, and (participant database key expireAt value) of each remote key
+ *                              that it has changed; an empty value stands for a deletion
+ *   to each participant   RETURN id (database key expireAt value) ...     -> 1, or 0 if already released
+ *   to the coordinator    OUTCOME id [began]           -> as SETTLE; nil: the command has not run and never will
+ *                         SETTLED [UNHEARD] id ...     all participants have released their locks -> the log time
+ *
+ * `began` is the coordinator's log time from before the first prepare.
+ */
+/** The messages of the two-phase commit across groups. */
+public final class TransactionMessages {
+    /** The number of arguments of a key with its value. */
+    public static final int VALUE_WORDS = 4;
+
+    /** The argument of {@link InternalCommand#TXN_FORGET} that keeps the reply for a proxy that has not received it. */
+    public static final String KEEP_REPLY = "UNHEARD";
+
+    private TransactionMessages() {}
+
+    /** What a participant locks and returns. */
+    public enum Scope {
+        /** The slots of the keys, and their values. */
+        VALUES,
+        /** The slots of the keys; the command needs no value. */
+        NAMES,
+        /** The whole group, and the values of the keys. */
+        ALL
+    }
+
+    /** The fixed arguments of {@link InternalCommand#TXN_PREPARE}. */
+    public record Prepare(long id, int coordinator, int maxBytes, int timeoutMillis, Scope scope) {
+        public static final int SCOPE_AT = 6;
+        public static final int MARKS_AT = SCOPE_AT + 2;
+
+        /** @param marks the number of watched keys, then the database, name and mark of each */
+        public List<byte[]> encode(List<byte[]> marks, Collection<byte[]> keys) {
+            return InternalCommand.TXN_PREPARE.words(id, coordinator, maxBytes, timeoutMillis, scope, marks, keys);
+        }
+
+        /** @throws IllegalArgumentException if a number is out of range */
+        public static Prepare decode(Args args) {
+            long id = number(args, 2, Long.MAX_VALUE);
+            int coordinator = (int) number(args, 3, Integer.MAX_VALUE);
+            int timeoutMillis = (int) number(args, 5, Integer.MAX_VALUE);
+            Scope scope =
+                    args.is(SCOPE_AT, "ALL") ? Scope.ALL : args.is(SCOPE_AT, "NAMES") ? Scope.NAMES : Scope.VALUES;
+            return new Prepare(id, coordinator, (int) number(args, 4, Integer.MAX_VALUE), timeoutMillis, scope);
+        }
+
+        /** Returns the position of the first key, or 0 if the message is malformed. */
+        public static int firstKey(Args args) {
+            long watched = args.count() >= MARKS_AT ? args.number(MARKS_AT - 1) : -1;
+            long from = MARKS_AT + watched * 3;
+            return watched < 0 || watched > args.count() || from > args.count() ? 0 : (int) from;
+        }
+    }
+
+    /** The new state of a participant's key. An empty value stands for a deletion. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Change(int participant, int database, byte[] key, long expireAtMillis, byte[] value) {
+        public static void encode(List<Change> changes, RespWriter to) {
+            to.array((VALUE_WORDS + 1L) * changes.size());
+            for (Change change : changes) {
+                to.bulk(change.participant);
+                to.bulk(change.database);
+                to.bulk(change.key);
+                to.bulk(change.expireAtMillis);
+                to.bulk(change.value);
+            }
+        }
+
+        public static List<Change> decode(List<byte[]> words) {
+            List<Change> changes = new ArrayList<>();
+            for (int i = 0; i < words.size(); i += VALUE_WORDS + 1) {
+                changes.add(new Change((int) number(words.get(i)), (int) number(words.get(i + 1)), words.get(i + 2),
+                        number(words.get(i + 3)), words.get(i + 4)));
+            }
+            return changes;
+        }
+    }
+
+    /** Encodes the release of one participant, with those of the changes that concern it. */
+    public static List<byte[]> release(long id, int participant, List<Change> changes) {
+        List<byte[]> words = InternalCommand.TXN_RELEASE.words(id);
+        changes.stream().filter(change -> change.participant == participant).forEach(change ->
+                words.addAll(RequestBytes.words(change.database, change.key, change.expireAtMillis, change.value)));
+        return words;
+    }
+
+    private static long number(byte[] word) {
+        return Long.parseLong(new String(word, StandardCharsets.US_ASCII));
+    }
+
+    /** @throws IllegalArgumentException unless the argument is a number from 0 to {@code max} */
+    public static long number(Args args, int at, long max) {
+        long number = args.number(at);
+        if (number < 0 || number > max) {
+            throw new IllegalArgumentException("'" + args.text(at) + "' is no number from 0 to " + max);
+        }
+        return number;
+    }
+}

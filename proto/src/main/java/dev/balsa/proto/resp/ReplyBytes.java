@@ -1,0 +1,75 @@
+package dev.balsa.proto.resp;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The structure of a reply's bytes, as far as replies of several groups are put together. Stateless. */
+public final class ReplyBytes {
+    private ReplyBytes() {}
+
+    /** Sum of replies that are integers, or the lengths of arrays. */
+    public static long sum(byte[][] replies) {
+        long sum = 0;
+        for (byte[] reply : replies) {
+            sum += number(reply, 0);
+        }
+        return sum;
+    }
+
+    /** The number in the line at {@code from}, after its type. */
+    public static long number(byte[] reply, int from) {
+        return Long.parseLong(new String(reply, from + 1, lineEnd(reply, from) - 3 - from, StandardCharsets.US_ASCII));
+    }
+
+    /** The position behind the line at {@code from}. */
+    public static int lineEnd(byte[] reply, int from) {
+        int i = from;
+        while (reply[i] != '\n') {
+            i++;
+        }
+        return i + 1;
+    }
+
+    /** The position behind the bulk string, null or one-line element at {@code from}. */
+    public static int elementEnd(byte[] reply, int from) {
+        int end = lineEnd(reply, from);
+        if (reply[from] != '$') {
+            return end;
+        }
+        long length = number(reply, from);
+        return length < 0 ? end : Math.toIntExact(end + length + 2);
+    }
+
+    /** Whether the reply at {@code from} is nil, in either protocol. */
+    public static boolean isNil(byte[] reply, int from) {
+        return reply[from] == '_' || (reply[from] == '*' || reply[from] == '$') && reply[from + 1] == '-';
+    }
+
+    /** The reply that begins at {@code from}, of any kind. */
+    public static byte[] at(byte[] replies, int from) {
+        return Arrays.copyOfRange(replies, from, from + new RespReplyDecoder().decode(replies, from, replies.length));
+    }
+
+    /** The line of an error, without its minus. */
+    public static String errorLine(byte[] reply) {
+        return new String(reply, 1, lineEnd(reply, 0) - 3, StandardCharsets.ISO_8859_1);
+    }
+
+    /** The bulk string at {@code from}. */
+    public static byte[] bulk(byte[] reply, int from) {
+        return Arrays.copyOfRange(reply, lineEnd(reply, from), elementEnd(reply, from) - 2);
+    }
+
+    /** The elements of an array of bulk strings. */
+    public static List<byte[]> bulks(byte[] reply, int from) {
+        List<byte[]> bulks = new ArrayList<>();
+        int at = lineEnd(reply, from);
+        for (long left = number(reply, from); left > 0; left--) {
+            bulks.add(bulk(reply, at));
+            at = elementEnd(reply, at);
+        }
+        return bulks;
+    }
+}

@@ -1,0 +1,16 @@
+package dev.balsa.raft.jraft;
+
+import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import dev.balsa.raft.jraft.patch.LogThread;
+import dev.balsa.raft.segment.Journal;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the groups of a process share.
+ *
+ * @param workers run what may block
+ * @param journal null, as is {@code logThread}, unless the logs are synced together
+ */
+record HostResources(RpcPort port, AddressBook book, Executor workers, FixedThreadsExecutorGroup senders,
+        @Nullable Journal journal, @Nullable LogThread logThread) {}
