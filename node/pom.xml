@@ -49,7 +49,7 @@
           <abbrevLength>8</abbrevLength>
           <gitDescribe><skip>true</skip></gitDescribe>
           <generateGitPropertiesFile>true</generateGitPropertiesFile>
-          <generateGitPropertiesFilename>${project.build.outputDirectory}/dev/balsa/node/observe/build.properties</generateGitPropertiesFilename>
+          <generateGitPropertiesFilename>${project.build.outputDirectory}/dev/balsa/node/metrics/build.properties</generateGitPropertiesFilename>
           <includeOnlyProperties>
             <property>^git.build.version$</property>
             <property>^git.commit.id.abbrev$</property>

@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import dev.balsa.node.cluster.MemberAddresses;
+import dev.balsa.node.bootstrap.MemberAddresses;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.acl.LinkLogin;
 import java.net.SocketAddress;

@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import dev.balsa.node.observe.AdminCall;
+import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.ReplicaState;

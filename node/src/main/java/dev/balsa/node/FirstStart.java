@@ -1,6 +1,5 @@
 package dev.balsa.node;
 
-import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.command.Commands;
@@ -12,6 +11,7 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;

@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.observe.Versions;
+import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Kind.BytesOrPercent;

@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import dev.balsa.node.cluster.ClusterVersion;
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;

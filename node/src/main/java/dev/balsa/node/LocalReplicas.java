@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
-import dev.balsa.node.cluster.InitialMap;
-import dev.balsa.node.cluster.StartMap;
+import dev.balsa.node.bootstrap.InitialMap;
+import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.MetadataStore;

@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
+import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.cluster.LeaderTable;
-import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.replica.Replica;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cli.LocalNode;
-import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.files.ReleasedDirectory;
 import dev.balsa.proto.log.EntryHeader;
-import dev.balsa.raft.segment.LogRecord;
-import dev.balsa.raft.segment.RecordType;
-import dev.balsa.raft.segment.SegmentLogReader;
+import dev.balsa.raft.log.LogRecord;
+import dev.balsa.raft.log.RecordType;
+import dev.balsa.raft.log.SegmentLogReader;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;

@@ -36,7 +36,7 @@ final class ArchitectureTest {
             .resideInAPackage("dev.balsa.raft")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("dev.balsa.raft.jraft..", "dev.balsa.raft.memory..", "dev.balsa.raft.segment..");
+            .resideInAnyPackage("dev.balsa.raft.jraft..", "dev.balsa.raft.memory..", "dev.balsa.raft.log..");
 
     @ArchTest
     static final ArchRule types_use_the_words_of_replication =

@@ -8,7 +8,6 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Opcode;
-import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
@@ -121,13 +120,13 @@ public final class PlantedBug {
             case "double-apply dev/balsa/node/replica/BatchRefusal",
                     "double-apply dev/balsa/proxy/upstream/NodeLink" ->
                     ClassTransform.transformingMethodBodies(PlantedBug::neverUnknown);
-            case "forgets-void dev/balsa/node/engine/state/TransactionTable" -> always("mayCommit", 1);
+            case "forgets-void dev/balsa/node/state/TransactionTable" -> always("mayCommit", 1);
             case "passes-loans dev/balsa/node/replica/SlotLockQueue" -> always("mustWait", 0);
             case "passes-loans dev/balsa/node/command/call/CommandSlots" -> always("lockedSlot", -1);
-            case "returns-early dev/balsa/proxy/route/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
-                    .iconst_0().newarray(TypeKind.BYTE).invokevirtual(ClassDesc.ofInternalName(type), "release",
-                            MethodTypeDesc.ofDescriptor("([B)V")));
-            case "resumes-blind dev/balsa/node/engine/state/SessionTable$Generation" ->
+            case "returns-early dev/balsa/proxy/twophase/CrossGroupTransaction" -> first("commit", code -> code.aload(0)
+                    .aconst_null().invokevirtual(ClassDesc.ofInternalName(type), "release",
+                            MethodTypeDesc.ofDescriptor("(Ljava/util/List;)V")));
+            case "resumes-blind dev/balsa/node/state/SessionTable$Generation" ->
                     first("replay", CodeBuilder::return_);
             case "drops-changes dev/balsa/node/psync/GroupEffects" -> always("accepts", 0);
             default -> null;

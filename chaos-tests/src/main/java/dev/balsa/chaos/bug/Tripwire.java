@@ -18,27 +18,27 @@ public final class Tripwire {
     public static final String DIRECTORY = "balsa.chaos.tripwires";
     /** Before the id of the process that stands still. */
     public static final String HIT = "hit-";
-    private static final String FRONTEND = "dev/balsa/proxy/route/CrossGroupTransaction";
+    private static final String FRONTEND = "dev/balsa/proxy/twophase/CrossGroupTransaction";
     private static final String GROUP = "dev/balsa/node/command/server/TwoPhaseCommitCommands";
     private static final String MOVING = "dev/balsa/node/reshard/";
 
     /** Where a process can be stopped: at the beginning of a method. */
     public enum Step {
-        LENDER_AT_LEND(GROUP, "prepare"),
-        FRONT_BEFORE_SETTLE(FRONTEND, "commit"),
-        HOME_AT_SETTLE(GROUP, "commit"),
-        FRONT_BEFORE_RETURN(FRONTEND, "done"),
-        LENDER_AT_RETURN(GROUP, "release"),
+        PARTICIPANT_AT_PREPARE(GROUP, "prepare"),
+        PROXY_BEFORE_COMMIT(FRONTEND, "commit"),
+        COORDINATOR_AT_COMMIT(GROUP, "commit"),
+        PROXY_BEFORE_RELEASE(FRONTEND, "onCommitted"),
+        PARTICIPANT_AT_RELEASE(GROUP, "release"),
         BEFORE_TAKE(MOVING + "MigrationAttempt", "begin"),
         BEFORE_PUT(MOVING + "MigrationAttempt", "copy"),
         BEFORE_CHANGES(MOVING + "MigrationAttempt", "catchUp"),
         BEFORE_FENCE(MOVING + "MigrationAttempt", "fence"),
         BEFORE_OWN(MOVING + "MigrationAttempt", "transferOwnership"),
         BEFORE_GIVEN(MOVING + "SlotMigration", "end"),
-        BEFORE_MAP(MOVING + "Groups", "follow");
+        BEFORE_MAP("dev/balsa/node/controller/MetadataStore", "compareAndSetMap");
 
         /** Those of a command over several groups. */
-        public static final List<Step> OF_TRANSACTIONS = List.copyOf(EnumSet.range(LENDER_AT_LEND, LENDER_AT_RETURN));
+        public static final List<Step> OF_TRANSACTIONS = List.copyOf(EnumSet.range(PARTICIPANT_AT_PREPARE, PARTICIPANT_AT_RELEASE));
         /** Those of slots that move. */
         public static final List<Step> OF_MOVES = List.copyOf(EnumSet.range(BEFORE_TAKE, BEFORE_MAP));
 

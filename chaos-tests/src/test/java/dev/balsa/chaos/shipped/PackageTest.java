@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.balsa.chaos.Until;
 import dev.balsa.chaos.clients.Tool;
 import dev.balsa.chaos.shipped.Installation.Server;
-import dev.balsa.node.observe.Versions;
+import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.tls.CertificateAuthority;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;

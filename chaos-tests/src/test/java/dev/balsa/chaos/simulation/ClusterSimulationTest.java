@@ -199,6 +199,7 @@ class ClusterSimulationTest {
 
         /** Retries an idempotent command until it has a reply. */
         private RespReply call(int group, Args command) {
+            String failure = "";
             for (int attempt = 0; attempt < 100; attempt++) {
                 CompletableFuture<Response> response = new CompletableFuture<>();
                 network.send(group, command, response::complete);
@@ -208,8 +209,9 @@ class ClusterSimulationTest {
                 if (response.resultNow() instanceof Response.Reply(byte[] bytes) && bytes[0] != '-') {
                     return RespReply.parse(bytes);
                 }
+                failure = String.valueOf(response.resultNow().failure());
             }
-            throw new AssertionError("no reply to " + command.text(0));
+            throw new AssertionError("no reply to " + command.text(0) + ": " + failure);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.balsa.proxy.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.proxy.task.FreeHeap;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.balsa.node.backup;
 
 import dev.balsa.node.files.WholeFile;
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.balsa.node.changefeed;
 
-import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.observe.AdminRow;
+import dev.balsa.node.admin.AdminCall;
+import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.internal.InternalCommand;

@@ -1,7 +1,7 @@
 package dev.balsa.node.cli;
 
-import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.StartMap;
+import dev.balsa.node.bootstrap.NodeIdentity;
+import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.ConfigFile;
 import java.io.File;

@@ -1,12 +1,12 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.bootstrap.StaticMap;
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.UserError;
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Balance;
@@ -8,7 +9,6 @@ import dev.balsa.node.cli.remote.StatusTable;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ClusterVersions;
 import dev.balsa.node.client.ConnectOptions;
-import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.proto.internal.NodeReport;
 import java.util.ArrayList;
 import java.util.List;

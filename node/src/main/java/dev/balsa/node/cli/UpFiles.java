@@ -1,14 +1,14 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.bootstrap.NodeIdentity;
+import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.StartMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.UserError;
 import dev.balsa.proxy.tls.CertificateAuthority;
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.balsa.node.client;
 
-import dev.balsa.node.cluster.ClusterVersion;
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.balsa.node.cluster;
 
-import dev.balsa.node.Node;
 import dev.balsa.node.state.metadata.ClusterSpec;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;

@@ -120,7 +120,7 @@ public final class GroupController implements Controller {
             spec.bootstrapping().forEach((id, initialMembers) ->
                     rows.add(new ClusterMap.Group(id, List.of(), spec.policy().spread().isAll() ? all
                             : initialMembers)));
-            if (metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), rows))) {
+            if (metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), rows))) {
                 LOG.info("groups {} are bootstrapped", spec.bootstrapping().keySet());
             }
         } else if (++rounds > BOOTSTRAP_ROUNDS) {
@@ -173,7 +173,7 @@ public final class GroupController implements Controller {
         }
         List<ClusterMap.Group> rows =
                 map.groups().stream().filter(row -> staying.contains(row.id())).toList();
-        if (metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), rows))) {
+        if (metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), rows))) {
             LOG.info("groups {} have ended", ids(map).stream().filter(id -> !staying.contains(id)).toList());
         }
         return false;

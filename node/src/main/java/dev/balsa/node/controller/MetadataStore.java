@@ -57,7 +57,7 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
     }
 
     /** Stores a changed map unless the map with its epoch has been replaced. */
-    public boolean compareAndSet(ClusterMap changed) throws IOException, InterruptedException {
+    public boolean compareAndSetMap(ClusterMap changed) throws IOException, InterruptedException {
         return write(InternalCommand.SET_MAP.words(ClusterMapCodec.encode(changed.next())));
     }
 

@@ -83,7 +83,7 @@ public final class PlacementController implements Controller {
         }
         List<ClusterMap.Group> placed = Placement.of(map, desired, able);
         if (!placed.equals(map.groups()) && fits(map, placed)
-                && metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), placed))) {
+                && metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), placed))) {
             placed.stream().filter(group -> !map.groups().contains(group)).forEach(group -> LOG.info(
                     "group {} belongs on {} from now on", group.id(), group.members().stream()
                             .map(map::node).map(node -> node == null ? "?" : node.clusterAddress()).toList()));

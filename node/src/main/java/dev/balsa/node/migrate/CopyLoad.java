@@ -1,12 +1,12 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.aof.DumpSlices;
-import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.RdbException;
+import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.balsa.node.migrate;
 
 import dev.balsa.node.aof.KeyDigest;
+import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.resp.Args;

@@ -1,10 +1,10 @@
 package dev.balsa.node.psync;
 
+import dev.balsa.node.admin.AdminCall;
+import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.backup.Origin;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.observe.AdminCall;
-import dev.balsa.node.observe.AdminRow;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;

@@ -4,7 +4,7 @@ import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.metrics.FreeHeap;
+import dev.balsa.proxy.task.FreeHeap;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;

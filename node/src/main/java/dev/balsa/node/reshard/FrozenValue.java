@@ -2,7 +2,6 @@ package dev.balsa.node.reshard;
 
 import static dev.balsa.proto.resp.RequestBytes.words;
 
-import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.command.server.SlotRunCommand;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.reshard.ChangedKeys.Name;

@@ -155,7 +155,7 @@ public final class SlotMigrationController implements Controller {
         ClusterMap corrected = map.withSlots(id, seen.held);
         if (!corrected.equals(map)) {
             // After a conflict, the next round retries.
-            var _ = metadata.compareAndSet(corrected);
+            var _ = metadata.compareAndSetMap(corrected);
         }
         watch.calmRounds = 0;
     }

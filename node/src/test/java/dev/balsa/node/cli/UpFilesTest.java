@@ -3,7 +3,7 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.balsa.node.cluster.NodeIdentity;
+import dev.balsa.node.bootstrap.NodeIdentity;
 import dev.balsa.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;

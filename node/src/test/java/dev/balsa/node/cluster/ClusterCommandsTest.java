@@ -2,6 +2,7 @@ package dev.balsa.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.bootstrap.StaticMap;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespReply;

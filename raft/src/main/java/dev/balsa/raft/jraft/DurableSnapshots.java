@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.jraft.transfer.ServedSnapshot;
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

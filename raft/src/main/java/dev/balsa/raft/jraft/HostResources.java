@@ -2,7 +2,7 @@ package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import dev.balsa.raft.jraft.patch.LogThread;
-import dev.balsa.raft.segment.Journal;
+import dev.balsa.raft.log.Journal;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

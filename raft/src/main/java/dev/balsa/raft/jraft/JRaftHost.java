@@ -13,7 +13,7 @@ import dev.balsa.raft.StateMachine;
 import dev.balsa.raft.jraft.patch.LogThread;
 import dev.balsa.raft.jraft.patch.RpcThreads;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
-import dev.balsa.raft.segment.Journal;
+import dev.balsa.raft.log.Journal;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;

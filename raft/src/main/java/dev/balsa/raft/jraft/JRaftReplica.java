@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.patch.NodeRings;
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

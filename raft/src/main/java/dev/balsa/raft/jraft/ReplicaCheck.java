@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft;
 
 import dev.balsa.raft.RaftStartException;
-import dev.balsa.raft.segment.SegmentLogReader;
+import dev.balsa.raft.log.SegmentLogReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.segment.DiskSync;
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package dev.balsa.node.cli.data;
 
-import dev.balsa.node.aof.KeyPieces;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.reshard.KeyPieces;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.config.UserError;
 import java.io.IOException;

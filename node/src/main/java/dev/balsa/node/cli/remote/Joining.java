@@ -1,14 +1,14 @@
 package dev.balsa.node.cli.remote;
 
+import dev.balsa.node.bootstrap.FirstSlots;
+import dev.balsa.node.bootstrap.NodeIdentity;
+import dev.balsa.node.bootstrap.StartMap;
+import dev.balsa.node.bootstrap.StaticMap;
 import dev.balsa.node.client.ClusterReport;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.MetadataClient;
 import dev.balsa.node.client.RespClient;
-import dev.balsa.node.cluster.FirstSlots;
 import dev.balsa.node.cluster.MapChange;
-import dev.balsa.node.cluster.NodeIdentity;
-import dev.balsa.node.cluster.StartMap;
-import dev.balsa.node.cluster.StaticMap;
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.state.metadata.PlacementPolicy;

@@ -1,6 +1,5 @@
 package dev.balsa.node.controller.balance;
 
-import dev.balsa.node.cluster.ClusterVersion;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.Controller;
@@ -32,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoadBalancer implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);
+    private static final int RESHARDING_LEVEL = 2;
     private static final String STEP = "load balancing";
     private static final int ROUNDS_BETWEEN_MAX = 10;
     /** A slot that makes more of a group's load is as hot wherever it goes. */
@@ -143,7 +143,7 @@ public final class LoadBalancer implements Controller {
         for (ClusterMap.Node node : map.nodes()) {
             NodeReport status = now.get(node.id());
             String name = map.name(node.id());
-            if (status == null || status.number("level") < ClusterVersion.RESHARDING) {
+            if (status == null || status.number("level") < RESHARDING_LEVEL) {
                 return status == null ? name + " does not answer" : name + " has an older version or level";
             }
             if (!status.text("moving").isEmpty()) {
@@ -178,7 +178,7 @@ public final class LoadBalancer implements Controller {
                 .toList();
         return new Move(map.name(swap.full()) + " gives its replica of group " + swap.large() + " for that of group "
                 + swap.small() + " of " + map.name(swap.other()),
-                () -> metadata.compareAndSet(new ClusterMap(map.epoch(), map.nodes(), rows)));
+                () -> metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), rows)));
     }
 
     private Move shed(Remedy.Shed shed, ClusterMap map, Map<Integer, Load> loads)

@@ -2,9 +2,9 @@ package dev.balsa.raft.jraft.patch;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.storage.LogManager.StableClosure;
+import dev.balsa.raft.jraft.log.SegmentLogStorage;
 import dev.balsa.raft.jraft.rpc.Wakeups;
-import dev.balsa.raft.jraft.segment.SegmentLogStorage;
-import dev.balsa.raft.segment.Journal;
+import dev.balsa.raft.log.Journal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.WaitStrategy;
 import com.lmax.disruptor.dsl.Disruptor;
 import dev.balsa.raft.StateMachine;
-import dev.balsa.raft.jraft.segment.SegmentLogStorage;
+import dev.balsa.raft.jraft.log.SegmentLogStorage;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Field;
 import java.util.concurrent.ExecutorService;

@@ -1,4 +1,4 @@
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
@@ -6,9 +6,9 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
-import dev.balsa.raft.segment.LogRecord;
-import dev.balsa.raft.segment.MembershipText;
-import dev.balsa.raft.segment.RecordType;
+import dev.balsa.raft.log.LogRecord;
+import dev.balsa.raft.log.MembershipText;
+import dev.balsa.raft.log.RecordType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
-import dev.balsa.raft.segment.EntryBatch;
-import dev.balsa.raft.segment.RecordType;
+import dev.balsa.raft.log.EntryBatch;
+import dev.balsa.raft.log.RecordType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

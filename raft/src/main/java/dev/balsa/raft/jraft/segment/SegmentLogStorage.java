@@ -1,15 +1,15 @@
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import dev.balsa.raft.segment.Journal;
-import dev.balsa.raft.segment.LogListener;
-import dev.balsa.raft.segment.LogRecord;
-import dev.balsa.raft.segment.SegmentLog;
-import dev.balsa.raft.segment.SegmentLogConfig;
+import dev.balsa.raft.log.Journal;
+import dev.balsa.raft.log.LogListener;
+import dev.balsa.raft.log.LogRecord;
+import dev.balsa.raft.log.SegmentLog;
+import dev.balsa.raft.log.SegmentLogConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
-import dev.balsa.raft.segment.SegmentLog;
+import dev.balsa.raft.log.SegmentLog;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,5 @@
 /** JRaft's LogStorage on the segment log. */
 @NullMarked
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
 import org.jspecify.annotations.NullMarked;

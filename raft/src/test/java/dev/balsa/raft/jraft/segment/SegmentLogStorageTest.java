@@ -1,4 +1,4 @@
-package dev.balsa.raft.jraft.segment;
+package dev.balsa.raft.jraft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,8 +12,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import dev.balsa.raft.segment.LogDamagedException;
-import dev.balsa.raft.segment.SegmentLogConfig;
+import dev.balsa.raft.log.LogDamagedException;
+import dev.balsa.raft.log.SegmentLogConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

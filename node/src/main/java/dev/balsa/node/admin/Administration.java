@@ -1,0 +1,136 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.cluster.ClusterCommands;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.server.CommandCommands;
+import dev.balsa.node.metrics.CommandStats;
+import dev.balsa.node.metrics.LatencyEvents;
+import dev.balsa.node.metrics.NodeMetrics;
+import dev.balsa.node.metrics.NodeSample;
+import dev.balsa.node.metrics.NodeState;
+import dev.balsa.node.metrics.Readiness;
+import dev.balsa.node.metrics.Sampler;
+import dev.balsa.node.metrics.SlowLog;
+import dev.balsa.node.metrics.SlowRequests;
+import dev.balsa.node.metrics.SpanExport;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.http.MetricsSource;
+import io.netty.channel.EventLoop;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Everything that answers for the node itself, put together. Thread-safe. */
+public final class Administration implements AutoCloseable {
+    private final NodeState node;
+    private final CommandStats stats;
+    private final ActiveExpire expire;
+    private final AdminBackend backend;
+    private final HistoryRecorder historyRecorder;
+    private final MetricsSource metrics;
+
+    /**
+     * @param slow hears of the commands that the groups run
+     * @param events what held the process up
+     * @param members asked how far behind this node is
+     * @param more commands that others answer
+     */
+    public Administration(NodeState node, Settings settings, SlowLog slowLog, SlowRequests slow,
+            LatencyEvents events, Readiness.Members members, List<AdminRow> more) {
+        this.node = node;
+        this.stats = slow.stats();
+        this.expire = new ActiveExpire(node::expiry);
+        Sampler sampler = new Sampler(node);
+        NodeSample.Sources sources = new NodeSample.Sources(node, settings, stats, slowLog, events, sampler);
+        Supplier<NodeSample> readings = () -> new NodeSample(sources);
+        this.historyRecorder = new HistoryRecorder(readings, sampler, slow);
+        this.metrics = new NodeMetrics(readings, new Readiness(node, members));
+        settings.found("node-id", node.nodeId());
+        follow(settings, slowLog, slow, events);
+        ConfigCommands config = new ConfigCommands(node.config(), settings, node::users, () -> {
+            stats.reset();
+            node.resetCounts();
+        });
+        CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
+        this.backend = new AdminBackend(
+                List.of(
+                        NodeCommands.TABLE,
+                        List.of(new AdminRow("command", call -> commands.run(call.args(), call.reply()))),
+                        new InfoReport(readings).table(),
+                        config.table(),
+                        new MemoryCommands(readings).table(),
+                        new SlowLogCommands(slowLog).table(),
+                        new LatencyCommands(stats, events, System::currentTimeMillis).table(),
+                        new PersistenceCommands(node, () -> settings.value("save")).table(),
+                        new ReplicationCommands(node, settings).table(),
+                        new DebugCommands(node, expire, stats).table(),
+                        new BalsaCommands(node, settings).table(),
+                        historyRecorder.table(),
+                        List.of(new AdminRow(InternalCommand.KEYS, new KeysCommand(node)::run)),
+                        new BackupCommands(node).table(),
+                        more,
+                        ClusterRows.of(new ClusterCommands(node))),
+                stats);
+    }
+
+    private void follow(Settings settings, SlowLog slowLog, SlowRequests slow, LatencyEvents events) {
+        settings.onChange("slowlog-log-slower-than", value -> {
+            slowLog.thresholdMicros(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("slowlog-max-len", value -> {
+            slowLog.lengthMax(Integer.parseInt(value));
+            return null;
+        });
+        settings.onChange("slow-request-millis", value -> {
+            slow.thresholdMillis(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
+        if (!settings.value("trace-endpoint").isEmpty()) {
+            slow.spans(new SpanExport(settings.value("trace-endpoint"), node.nodeId()));
+        }
+        settings.onChange("latency-monitor-threshold", value -> {
+            events.thresholdMillis(Long.parseLong(value));
+            return null;
+        });
+        settings.onChange("latency-tracking", value -> {
+            stats.tracking(value.equals("yes"));
+            return null;
+        });
+        settings.onChange("latency-tracking-info-percentiles", value -> {
+            stats.percentiles(value.isEmpty() ? List.of() : List.of(value.split(" ")));
+            return null;
+        });
+        settings.onChange("loglevel", value -> {
+            LogLevels.set(value);
+            return null;
+        });
+    }
+
+    /**
+     * Called when the node has its front.
+     *
+     * @param loop for the sampling of rates
+     */
+    public void start(EventLoop loop) {
+        historyRecorder.start(loop);
+        node.frontend().clock(stats::ran);
+        node.frontend().pause().onChange(expire::paused);
+    }
+
+    /** Serves the commands. */
+    public AdminBackend backend() {
+        return backend;
+    }
+
+    /** For probes and Prometheus. */
+    public MetricsSource metrics() {
+        return metrics;
+    }
+
+    @Override
+    public void close() {
+        historyRecorder.close();
+    }
+}

@@ -1,0 +1,56 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.backup.Backup;
+import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.metrics.NodeState;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.resp.RespWriter;
+import java.util.List;
+
+/** BALSA BACKUP and BALSA BACKUPS: about those that the node keeps by itself. Immutable. */
+record BackupCommands(NodeState node) {
+    private static final long BACKUPS_DEFAULT = 20;
+
+    List<AdminRow> table() {
+        return List.of(new AdminRow(InternalCommand.BACKUP, this::begin),
+                new AdminRow(InternalCommand.BACKUPS, this::list));
+    }
+
+    // BALSA BACKUP
+    private void begin(AdminCall call) {
+        if (node.backUp()) {
+            call.reply().simple("Backup started");
+        } else {
+            call.reply().error(node.backups().copying() ? "ERR a backup is being written"
+                    : "ERR this node keeps no backups: the one that leads the first group does, if backup-to is set");
+        }
+    }
+
+    // BALSA BACKUPS [count]: where, how it goes, and the newest ones first.
+    private void list(AdminCall call) {
+        Long count = call.onlyNumber(BACKUPS_DEFAULT);
+        if (count == null) {
+            return;
+        }
+        ContinuousBackup.Stats now = node.backups();
+        RespWriter reply = call.reply();
+        reply.map(5);
+        reply.bulk("place");
+        reply.bulk(now.place());
+        reply.bulk("log-millis");
+        reply.integer(now.logMillis());
+        reply.bulk("copying");
+        reply.integer(now.copying() ? 1 : 0);
+        reply.bulk("trouble");
+        reply.bulk(now.trouble());
+        reply.bulk("backups");
+        List<Backup> newest = now.backups().reversed().stream().limit(Math.max(0, count)).toList();
+        reply.array(newest.size());
+        for (Backup backup : newest) {
+            reply.array(3);
+            reply.bulk(backup.id());
+            reply.integer(backup.recoveryPoint().toEpochMilli());
+            reply.integer(backup.bytes());
+        }
+    }
+}

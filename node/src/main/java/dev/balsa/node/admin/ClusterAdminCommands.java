@@ -1,0 +1,145 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.cluster.ClusterCommands;
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.TopologyView;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.NodeStatusClient;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.NodeReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * CLUSTER FAILOVER and FORGET, with which Redis' own tools change a cluster. They make the same changes as {@code
+ * balsa cluster}, and refuse unsafe ones. Thread-safe.
+ */
+public final class ClusterAdminCommands {
+    private static final int TRIES = 8;
+
+    private final TopologyView view;
+    private final MetadataStore metadata;
+    private final NodeStatusClient nodes;
+
+    public ClusterAdminCommands(TopologyView view, MetadataStore metadata, NodeStatusClient nodes) {
+        this.view = view;
+        this.metadata = metadata;
+        this.nodes = nodes;
+    }
+
+    // CLUSTER FAILOVER [FORCE | TAKEOVER]
+    public void failover(AdminCall call) {
+        boolean known = call.args().count() == 2
+                || call.args().count() == 3 && List.of("force", "takeover").contains(call.word(2));
+        List<Integer> followed = new ClusterCommands(view).followed();
+        if (call.lacksCluster(view)) {
+            return;
+        }
+        if (!known) {
+            call.syntaxError();
+        } else if (view.leaders().leadsAny(view.nodeId()) || view.map().nodes().size() == 1) {
+            call.reply().error("ERR You should send CLUSTER FAILOVER to a replica");
+        } else if (followed.isEmpty()) {
+            call.reply().error("ERR nobody leads what this node could: its groups elect a leader by themselves");
+        } else {
+            call.answerFrom(reply -> {
+                lead(followed);
+                reply.ok();
+            });
+        }
+    }
+
+    private void lead(List<Integer> followed) throws IOException, InterruptedException {
+        answers().forEach((node, status) -> {
+            if (!status.has("wishes")) {
+                throw new IllegalStateException("the node at " + address(node) + " runs an older version, which"
+                        + " cannot follow: upgrade it first, or send FAILOVER TO HOST PORT to the master");
+            }
+        });
+        for (int i = 0; i < TRIES; i++) {
+            ClusterMetadata now = metadata.readRetrying();
+            PlacementPolicy policy = now.groups().policy();
+            if (policy.drained().contains(view.nodeId())) {
+                throw new IllegalStateException("this node is drained and leads nothing. Have it lead again first:"
+                        + " balsa cluster drain " + address(view.nodeId()) + " --undo");
+            }
+            for (int group : followed) {
+                policy = policy.lead(group, view.nodeId());
+            }
+            if (policy.equals(now.groups().policy()) || metadata.compareAndSet(now.groups().with(policy))) {
+                return;
+            }
+        }
+        throw new IOException("the cluster is being changed by others, too: try again");
+    }
+
+    private String address(String node) {
+        ClusterMap.Node found = view.map().node(node);
+        return found == null ? node : found.clusterAddress();
+    }
+
+    // CLUSTER FORGET node-id: redis-cli says it to each node that stays.
+    public void forget(AdminCall call) {
+        String id = call.args().text(2);
+        if (call.lacksCluster(view)) {
+            return;
+        }
+        if (id.equals(view.nodeId())) {
+            call.reply().error("ERR I tried hard but I can't forget myself...");
+        } else if (view.leaders().isGone(id)) {
+            call.reply().ok();
+        } else if (view.map().node(id) == null) {
+            call.reply().error("ERR Unknown node " + id);
+        } else {
+            call.answerFrom(reply -> {
+                forget(id);
+                reply.ok();
+            });
+        }
+    }
+
+    private void forget(String id) throws IOException, InterruptedException {
+        Map<String, NodeReport> answers = answers();
+        for (int i = 0; i < TRIES; i++) {
+            ClusterMetadata now = metadata.readRetrying();
+            ClusterMap map = metadata.map(now);
+            ClusterMap.Node node = map.node(id);
+            if (node == null) {
+                return;
+            }
+            if (!now.groups().policy().drained().contains(id) && answers.containsKey(node.id())) {
+                long replicas = map.groups().stream().filter(group -> group.members().contains(id)).count();
+                throw new IllegalStateException("node " + id + " is alive and has replicas of " + replicas
+                        + (replicas == 1 ? " group" : " groups") + ". Drain it first: balsa cluster drain "
+                        + node.clusterAddress() + ". Or take it out at once: balsa cluster remove "
+                        + node.clusterAddress());
+            }
+            requireMajority(map, id, answers);
+            if (metadata.compareAndSetMap(Placement.left(map, id, now.groups().policy().spread(), Map.of()))) {
+                return;
+            }
+        }
+        throw new IOException("the cluster is being changed by others, too: try again");
+    }
+
+    private void requireMajority(ClusterMap map, String leaving, Map<String, NodeReport> answers) {
+        for (ClusterMap.Group group : map.groups()) {
+            long left = map.nodes().stream()
+                    .filter(node -> group.members().contains(node.id()) && !node.id().equals(leaving))
+                    .filter(node -> node.id().equals(view.nodeId()) || answers.containsKey(node.id()))
+                    .count();
+            if (left <= group.members().size() / 2) {
+                throw new IllegalStateException("group " + group.id() + " would be left without a majority: start the"
+                        + " nodes that are down, or one more, first");
+            }
+        }
+    }
+
+    /** Returns the status of the other nodes that answer, by id. */
+    private Map<String, NodeReport> answers() throws InterruptedException {
+        return nodes.status(view.map().nodes().stream().filter(node -> !node.id().equals(view.nodeId())).toList());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.metrics.InfoLayout;
+import dev.balsa.node.metrics.NodeSample;
+import dev.balsa.node.metrics.NodeTable;
+import dev.balsa.proxy.metrics.FrontendMetrics;
+import dev.balsa.proxy.metrics.InfoText;
+import dev.balsa.proxy.metrics.Metric;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** INFO: what the tables of figures say, in Redis' sections. Immutable. */
+final class InfoReport {
+    private static final Map<String, List<Metric<NodeSample>>> SECTIONS = InfoLayout.sections(Stream.concat(
+            FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)), NodeTable.ALL.stream())
+                    .toList());
+    private static final Set<String> ONLY_WHEN_ASKED = Set.of("commandstats", "latencystats");
+
+    private final Supplier<NodeSample> readings;
+
+    InfoReport(Supplier<NodeSample> readings) {
+        this.readings = readings;
+    }
+
+    List<AdminRow> table() {
+        return List.of(new AdminRow("info", this::info));
+    }
+
+    // INFO [section ...]
+    private void info(AdminCall call) {
+        Set<String> wanted = new LinkedHashSet<>();
+        for (int i = 1; i < call.args().count(); i++) {
+            wanted.add(call.word(i));
+        }
+        call.reply().verbatim("txt", text(wanted));
+    }
+
+    /** @param wanted names of sections, or {@code default}, {@code all}, {@code everything}; empty = default */
+    private String text(Set<String> wanted) {
+        NodeSample now = readings.get();
+        InfoText text = new InfoText();
+        SECTIONS.forEach((title, figures) -> {
+            if (isWanted(title.toLowerCase(Locale.ROOT), wanted)) {
+                text.section(title);
+                figures.forEach(figure -> figure.info(now, text));
+            }
+        });
+        return text.toString();
+    }
+
+    private static boolean isWanted(String section, Set<String> wanted) {
+        return wanted.contains("everything")
+                || wanted.contains(section)
+                || (wanted.contains("all") && !section.equals("modules"))
+                || ((wanted.isEmpty() || wanted.contains("default")) && !ONLY_WHEN_ASKED.contains(section));
+    }
+}

@@ -1,0 +1,115 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.metrics.NodeSample;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.keystats.HeapShare;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.metrics.InfoText;
+import dev.balsa.proxy.metrics.Jvm;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The MEMORY commands that are about the node. Immutable. */
+record MemoryCommands(Supplier<NodeSample> readings) {
+    List<AdminRow> table() {
+        return List.of(
+                new AdminRow("memory|doctor", this::doctor),
+                new AdminRow("memory|stats", this::stats),
+                new AdminRow("memory|purge", MemoryCommands::purge),
+                new AdminRow("memory|malloc-stats", call -> call.reply()
+                        .verbatim("txt", "Keys and values lie in arenas of Balsa's own, see MEMORY STATS; malloc "
+                        + "holds next to nothing.\n")),
+                new AdminRow("memory|help", MemoryCommands::help));
+    }
+
+    // MEMORY DOCTOR
+    private void doctor(AdminCall call) {
+        NodeSample now = readings.get();
+        Jvm jvm = Jvm.now();
+        long machine = now.process().machineBytes();
+        long used = now.usedBytes();
+        long max = now.maxMemoryBytes();
+        StringBuilder text = new StringBuilder();
+        if (max > 0 && used > max * 9 / 10 && now.setting("maxmemory-policy").equals("noeviction")) {
+            text.append("* Keys and values take ").append(InfoText.human(used)).append(" of maxmemory ")
+                    .append(InfoText.human(max))
+                    .append(": writes will soon be refused with -OOM. Raise maxmemory, delete keys, or choose a "
+                            + "maxmemory-policy that evicts.\n");
+        }
+        if (max == 0 && used > machine / 2) {
+            text.append("* Keys and values take ").append(InfoText.human(used))
+                    .append(" and maxmemory is 0: set it below the machine's ")
+                    .append(InfoText.human(machine)).append(".\n");
+        }
+        long tables = now.sum(GroupStats::heapBytes);
+        if (tables > HeapShare.MAX_BYTES * 9 / 10) {
+            text.append("* The tables of keys take ").append(InfoText.human(tables)).append(" of the Java heap: from ")
+                    .append(InfoText.human(HeapShare.MAX_BYTES))
+                    .append(" on, memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
+        }
+        if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {
+            text.append("* The Java heap is nearly full (").append(InfoText.human(jvm.heapUsedBytes()))
+                    .append(" of ")
+                    .append(InfoText.human(jvm.heapMaxBytes()))
+                    .append("): start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
+        }
+        call.reply().verbatim("txt", text.isEmpty()
+                ? "No memory problem found: keys and values take " + InfoText.human(used) + ".\n"
+                : "Found:\n" + text);
+    }
+
+    // MEMORY STATS
+    private void stats(AdminCall call) {
+        NodeSample now = readings.get();
+        Jvm jvm = Jvm.now();
+        long used = now.usedBytes();
+        long keys = now.sum(GroupStats::keyCount);
+        RespWriter reply = call.reply();
+        reply.map(13);
+        metric(reply, "peak.allocated", now.peakBytes());
+        metric(reply, "total.allocated", used);
+        metric(reply, "startup.allocated", 0);
+        metric(reply, "replication.backlog", 0);
+        metric(reply, "overhead.total", 0);
+        metric(reply, "keys.count", keys);
+        metric(reply, "keys.bytes-per-key", keys == 0 ? 0 : used / keys);
+        metric(reply, "dataset.bytes", used);
+        reply.bulk("dataset.percentage");
+        reply.real("100");
+        reply.bulk("peak.percentage");
+        reply.real(now.peakBytes() == 0 ? "100" : Double.toString(now.peakPercent()));
+        metric(reply, "allocator.resident", now.process().residentBytes());
+        metric(reply, "jvm.heap.used", jvm.heapUsedBytes());
+        metric(reply, "jvm.heap.max", jvm.heapMaxBytes());
+    }
+
+    private static void metric(RespWriter reply, String name, long value) {
+        reply.bulk(name);
+        reply.integer(value);
+    }
+
+    // MEMORY PURGE
+    private static void purge(AdminCall call) {
+        // The arena gives pages back as they become free; what is left to give back is the Java heap's.
+        call.answerFrom(reply -> {
+            System.gc();
+            reply.ok();
+        });
+    }
+
+    private static void help(AdminCall call) {
+        call.help(
+                "MEMORY",
+                "DOCTOR",
+                "    Return memory problems reports.",
+                "MALLOC-STATS",
+                "    Return internal statistics report from the memory allocator.",
+                "PURGE",
+                "    Attempt to purge dirty pages for reclamation by the allocator.",
+                "STATS",
+                "    Return information about the memory usage of the server.",
+                "USAGE <key> [SAMPLES <count>]",
+                "    Return memory in bytes used by <key> and its value. Nested values are",
+                "    sampled up to <count> times (default: 5, 0 means sample all).");
+    }
+}

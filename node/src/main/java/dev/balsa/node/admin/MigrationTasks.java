@@ -1,0 +1,231 @@
+package dev.balsa.node.admin;
+
+import static dev.balsa.proto.resp.RequestBytes.words;
+
+import dev.balsa.node.cluster.Placement;
+import dev.balsa.node.cluster.SlotReport;
+import dev.balsa.node.controller.ClusterClient;
+import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.NodeStatusClient;
+import dev.balsa.node.state.metadata.ClusterMetadata;
+import dev.balsa.node.state.metadata.ClusterSpec;
+import dev.balsa.node.state.metadata.PlacementPolicy;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Slots that were ordered to a node, as Redis and Valkey do it. They move by the orders of their groups, whatever
+ * becomes of this node; only the list of tasks is in its memory, as it is there. Thread-safe by its lock; blocks.
+ */
+final class MigrationTasks {
+    private static final int ENDED_KEPT = 100;
+    private static final int ID_BYTES = 20;
+    private static final int LOOK_MILLIS = 100;
+    private static final int BOOTSTRAP_ROUNDS = 300;
+
+    private final MetadataStore metadata;
+    private final ClusterClient cluster;
+    private final NodeStatusClient nodes;
+    private final SecureRandom random = new SecureRandom();
+    private final List<Task> tasks = new ArrayList<>();
+
+    enum State { RUNNING, DONE, CANCELLED }
+
+    /** Slots that are to go to a node. */
+    record MigrationRequest(BitSet slots, String node) {}
+
+    /**
+     * A request, and how far it was when somebody last asked.
+     *
+     * @param source the node that led the first of its slots
+     * @param endMillis 0: it runs
+     */
+    record Task(String id, MigrationRequest request, int group, String source, long startMillis, State state,
+            long endMillis) {
+        Task ended(State how) {
+            return new Task(id, request, group, source, startMillis, how, System.currentTimeMillis());
+        }
+    }
+
+    MigrationTasks(MetadataStore metadata, NodeStatusClient nodes) {
+        this.nodes = nodes;
+        this.metadata = metadata;
+        this.cluster = metadata.cluster();
+    }
+
+    /** Orders all, or nothing. */
+    synchronized List<Task> begin(List<MigrationRequest> policy) throws IOException, InterruptedException {
+        requirePossible();
+        List<Task> begun = new ArrayList<>();
+        Map<ClusterMap.Group, SlotReport> shown = shown();
+        BitSet taken = new BitSet();
+        shown.values().forEach(one -> one.orders().values().forEach(taken::or));
+        for (MigrationRequest request : policy) {
+            if (taken.intersects(request.slots())) {
+                throw new IllegalStateException("some of these slots are on their way already: wait for the end, or"
+                        + " cancel that first");
+            }
+            taken.or(request.slots());
+        }
+        for (MigrationRequest request : policy) {
+            begun.add(task(request));
+        }
+        try {
+            for (Task task : begun) {
+                for (ClusterMap.Group source : shown.keySet()) {
+                    order(source, task.group(), task.request().slots());
+                }
+            }
+        } catch (IOException refused) {
+            withdraw(begun);
+            throw refused;
+        }
+        tasks.addAll(begun);
+        return begun;
+    }
+
+    private void requirePossible() throws IOException, InterruptedException {
+        if (!metadata.readRetrying().groups().isDone()) {
+            throw new IllegalStateException("the number of groups is changing, and slots move with it: wait for the"
+                    + " end, or end it with 'balsa cluster cancel'");
+        }
+        if (!cluster.mayMove().getAsBoolean()) {
+            throw new IllegalStateException(ClusterClient.MAY_NOT_MOVE);
+        }
+    }
+
+    /** Of the groups that a node leads, or is to, the one with the fewest slots; if there is none, a new one. */
+    private ClusterMap.Group groupOf(String node) throws IOException, InterruptedException {
+        PlacementPolicy policy = metadata.cached().groups().policy();
+        Optional<ClusterMap.Group> led = cluster.leaders().map().groups().stream()
+                .filter(group -> leader(group).equals(node) || node.equals(policy.leaders().get(group.id())))
+                .min(Comparator.comparingInt(group -> group.slotSet().cardinality()));
+        if (led.isEmpty() && policy.drained().contains(node)) {
+            throw new IllegalStateException("node " + node + " is drained and leads nothing. First: balsa cluster"
+                    + " drain " + node + " --undo");
+        }
+        return led.isPresent() ? led.get() : found(node);
+    }
+
+    private ClusterMap.Group found(String node) throws IOException, InterruptedException {
+        ClusterMetadata state = metadata.readRetrying();
+        ClusterMap map = metadata.map(state);
+        List<String> initialMembers = new ArrayList<>(Placement.initialMembers(map, 1, state.groups().policy().spread(),
+                Placement.zones(map, nodes.zones(map))).getFirst());
+        if (!initialMembers.contains(node)) {
+            initialMembers.set(0, node);
+        }
+        ClusterSpec plan =
+                state.groups().found(map.groups().stream().map(ClusterMap.Group::id).toList(), List.of(initialMembers));
+        if (!metadata.compareAndSet(plan)) {
+            throw new IllegalStateException("somebody else changes the cluster now: try again");
+        }
+        int id = plan.bootstrapping().lastKey();
+        for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
+            ClusterMap.Group founded = cluster.leaders().map().group(id);
+            ClusterSpec now = metadata.readRetrying().groups();
+            if (founded != null && now.isDone() && cluster.leaders().leader(id) != null
+                    && metadata.compareAndSet(now.with(now.policy().lead(id, node)))) {
+                return founded;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        throw new IllegalStateException("node " + node + " leads no group, and the one that is founded for it is not"
+                + " there yet: see whether all nodes are up (balsa status), and try again");
+    }
+
+    private Task task(MigrationRequest request) throws IOException, InterruptedException {
+        ClusterMap.Group target = groupOf(request.node());
+        ClusterMap map = cluster.leaders().map();
+        BitSet missing = without(request.slots(), target.slotSet());
+        if (missing.isEmpty()) {
+            throw new IllegalStateException("this node is already the owner of the slot range");
+        }
+        byte[] id = new byte[ID_BYTES];
+        random.nextBytes(id);
+        String source = leader(Objects.requireNonNull(map.groupOf(missing.nextSetBit(0))));
+        return new Task(HexFormat.of().formatHex(id), request, target.id(), source, System.currentTimeMillis(),
+                State.RUNNING, 0);
+    }
+
+    private String leader(ClusterMap.Group group) {
+        ClusterMap.Node node = cluster.leaders().leader(group.id());
+        return node == null ? "" : node.id();
+    }
+
+    private void order(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
+        if (source.id() != target && !slots.isEmpty()) {
+            cluster.requestMigration(source, target, slots);
+        }
+    }
+
+    /** The newest first. */
+    synchronized List<Task> tasks() throws IOException, InterruptedException {
+        if (tasks.stream().anyMatch(task -> task.state() == State.RUNNING)) {
+            // Twice: slots that change their group between two questions are ordered in neither answer.
+            List<Map<ClusterMap.Group, SlotReport>> looks = List.of(shown(), shown());
+            tasks.replaceAll(task -> task.state() == State.RUNNING ? updated(task, looks) : task);
+        }
+        List<Task> ended = tasks.stream().filter(task -> task.state() != State.RUNNING).toList();
+        tasks.removeAll(ended.subList(0, Math.max(0, ended.size() - ENDED_KEPT)));
+        return List.copyOf(tasks.reversed());
+    }
+
+    private Task updated(Task task, List<Map<ClusterMap.Group, SlotReport>> looks) {
+        BitSet missing = (BitSet) task.request().slots().clone();
+        for (Map<ClusterMap.Group, SlotReport> look : looks) {
+            look.forEach((group, shown) -> missing.andNot(group.id() == task.group() ? shown.held()
+                    : shown.orders().getOrDefault(task.group(), new BitSet())));
+        }
+        if (!missing.isEmpty()) {
+            return task.ended(State.CANCELLED);
+        }
+        // Whoever hears that it is done asks for the map next.
+        ClusterMap.Group target = cluster.leaders().map().group(task.group());
+        boolean mapped = target != null && without(task.request().slots(), target.slotSet()).isEmpty();
+        return mapped ? task.ended(State.DONE) : task;
+    }
+
+    /** Returns how many were running. What has moved stays where it is. */
+    synchronized int cancel(Predicate<Task> chosen) throws IOException, InterruptedException {
+        List<Task> running =
+                tasks().stream().filter(task -> task.state() == State.RUNNING && chosen.test(task)).toList();
+        withdraw(running);
+        tasks.replaceAll(task -> running.contains(task) ? task.ended(State.CANCELLED) : task);
+        return running.size();
+    }
+
+    private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
+        for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
+            for (Task task : unwanted) {
+                if (source.getValue().orders().containsKey(task.group())) {
+                    cluster.call(source.getKey().id(),
+                            InternalCommand.SLOTS.words("CANCEL", task.group(), Slots.text(task.request().slots())));
+                }
+            }
+        }
+    }
+
+    private Map<ClusterMap.Group, SlotReport> shown() throws IOException, InterruptedException {
+        return cluster.slotReports(cluster.leaders().map());
+    }
+
+    private static BitSet without(BitSet slots, BitSet others) {
+        BitSet rest = (BitSet) slots.clone();
+        rest.andNot(others);
+        return rest;
+    }
+}

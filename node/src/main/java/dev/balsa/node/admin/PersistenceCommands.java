@@ -1,0 +1,129 @@
+package dev.balsa.node.admin;
+
+import dev.balsa.node.metrics.NodeState;
+import dev.balsa.proto.resp.RespWriter;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * SAVE, BGSAVE, LASTSAVE and SHUTDOWN are about the dump of this node, as in Redis; BGREWRITEAOF has every group here
+ * take a snapshot, which shortens its log. Immutable.
+ *
+ * @param savePoints the value of {@code save}
+ */
+record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
+    private static final Logger LOG = LoggerFactory.getLogger(PersistenceCommands.class);
+
+    List<AdminRow> table() {
+        return List.of(
+                new AdminRow("save", this::save),
+                new AdminRow("bgsave", this::bgSave),
+                new AdminRow("bgrewriteaof", this::bgRewriteAof),
+                new AdminRow("lastsave", this::lastSave),
+                new AdminRow("shutdown", this::shutdown));
+    }
+
+    private boolean saving() {
+        return node.dump().runningSinceMillis() != 0;
+    }
+
+    // SAVE
+    private void save(AdminCall call) {
+        call.answerWith(node.save(), (reply, _) -> reply.ok());
+    }
+
+    // BGSAVE [SCHEDULE]
+    private void bgSave(AdminCall call) {
+        boolean schedule = call.args().count() == 2 && call.args().is(1, "SCHEDULE");
+        if (call.args().count() > 1 && !schedule) {
+            call.syntaxError();
+        } else if (saving() && !schedule) {
+            call.reply().error("ERR Background save already in progress");
+        } else {
+            String begun = saving() ? "Background saving scheduled" : "Background saving started";
+            var _ = node.save();
+            call.reply().simple(begun);
+        }
+    }
+
+    // BGREWRITEAOF
+    private void bgRewriteAof(AdminCall call) {
+        if (node.groups().stream().anyMatch(group -> group.saved().runningSinceMillis() != 0)) {
+            call.reply().error("ERR Background append only file rewriting already in progress");
+            return;
+        }
+        logFailure(node.rewriteLogs());
+        call.reply().simple("Background append only file rewriting started");
+    }
+
+    private static void logFailure(CompletableFuture<Void> save) {
+        var _ = save.whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.warn("snapshot failed", failure);
+            }
+        });
+    }
+
+    // LASTSAVE
+    private void lastSave(AdminCall call) {
+        call.reply().integer(node.dump().lastMillis() / 1000);
+    }
+
+    // SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT]
+    private void shutdown(AdminCall call) {
+        boolean now = false;
+        boolean save = false;
+        boolean noSave = false;
+        boolean force = false;
+        boolean abort = false;
+        for (int i = 1; i < call.args().count(); i++) {
+            switch (call.word(i)) {
+                case "now" -> now = true;
+                case "force" -> force = true;
+                case "save" -> save = true;
+                case "nosave" -> noSave = true;
+                case "abort" -> abort = true;
+                default -> {
+                    call.syntaxError();
+                    return;
+                }
+            }
+        }
+        if ((save && noSave) || (abort && call.args().count() > 2)) {
+            call.syntaxError();
+        } else if (abort) {
+            call.reply().error("ERR No shutdown in progress.");
+        } else {
+            LOG.info("SHUTDOWN by client {}", call.request().clientId());
+            if (save || !noSave && dumpIsDue()) {
+                saveAndStop(call, now, force || !save);
+            } else {
+                // Answers nothing: as with Redis, the client sees its connection close.
+                call.later();
+                node.shutdown(now);
+            }
+        }
+    }
+
+    /** As with Redis, who has save points finds everything in the dump. */
+    private boolean dumpIsDue() {
+        return !savePoints.get().isEmpty() && node.changesSinceDump() > 0;
+    }
+
+    /** @param anyway also without a dump: the log has everything */
+    private void saveAndStop(AdminCall call, boolean now, boolean anyway) {
+        call.later();
+        RespWriter refused = new RespWriter(64);
+        var _ = node.saveLast().whenComplete((_, failure) -> {
+            if (failure == null || anyway) {
+                node.shutdown(now);
+            } else {
+                refused.error("ERR Errors trying to SHUTDOWN. Check logs.");
+                call.answer(refused);
+            }
+        });
+    }
+}

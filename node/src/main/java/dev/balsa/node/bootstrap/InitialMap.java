@@ -1,0 +1,202 @@
+package dev.balsa.node.bootstrap;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.proxy.config.ConfigFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a configuration from hiding keys: a group looks for a key only in its own slots, so a directory must be started
+ * with the groups that it was founded with. They stand in its {@link MapFile}. A directory of an older version has
+ * none; there the slots in which each group has keys tell. Used by the main thread.
+ */
+public final class InitialMap {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialMap.class);
+
+    private final Path directory;
+    private final ClusterMap desired;
+    private final SlotsSeen seen;
+    private final Set<Integer> missing = new TreeSet<>();
+    private boolean toWrite;
+
+    /** Looks into the directory of a group that is not running. */
+    @FunctionalInterface
+    public interface SlotsSeen {
+        /** The slots in which it has keys, or had some. @throws IOException if that cannot be found out */
+        BitSet in(Path group) throws IOException;
+    }
+
+    private InitialMap(Path directory, ClusterMap desired, SlotsSeen seen) {
+        this.directory = directory;
+        this.desired = desired;
+        this.seen = seen;
+    }
+
+    /**
+     * Comes before the groups are opened.
+     *
+     * @param desired what the configuration says
+     * @throws ConfigFile.ConfigException if keys in {@code directory} would not be found with it
+     */
+    public static InitialMap check(Path directory, ClusterMap desired, SlotsSeen seen) throws IOException {
+        InitialMap founded = new InitialMap(directory, desired, seen);
+        if (Files.exists(directory.resolve(MapFile.NAME))) {
+            founded.compare(MapFile.read(directory).groups());
+        } else {
+            founded.derive();
+        }
+        return founded;
+    }
+
+    /**
+     * Whether the group was founded and its directory here is gone. Then the other members have its data, and this one
+     * must not found it anew with them.
+     */
+    public boolean isLost(int group) {
+        return missing.contains(group);
+    }
+
+    /** Writes the map down if it is not there yet. Comes when every group is led, and so founded. */
+    public void keep() throws IOException {
+        if (toWrite) {
+            MapFile.write(directory, new MapFile.Content(desired.epoch(), List.of(), desired.groups()));
+            toWrite = false;
+        }
+    }
+
+    private void compare(List<ClusterMap.Group> founded) {
+        String before = slots(founded);
+        String now = slots(desired.groups());
+        if (!before.equals(now)) {
+            throw differs(founded.size(), founded.size() == desired.groups().size()
+                    ? "slots " + before + ", and this version gives them " + now : null);
+        }
+        // One that not all nodes have need not be here.
+        desired.groups().stream().filter(group -> group.members().size() == desired.nodes().size())
+                .map(ClusterMap.Group::id).filter(id -> !Files.exists(group(id))).forEach(missing::add);
+        refuseMissing();
+    }
+
+    private static String slots(List<ClusterMap.Group> groups) {
+        return groups.stream().map(group -> MapFile.text(group.slots())).collect(Collectors.joining(" "));
+    }
+
+    private ConfigFile.ConfigException differs(int groups, @Nullable String otherwise) {
+        return new ConfigFile.ConfigException(directory + " was founded with " + (otherwise != null ? otherwise
+                : count(groups) + ", and the configuration says groups " + desired.groups().size())
+                + ": keys in it would not be found. Start it with 'groups " + groups + "'. To have another number, "
+                + "start it so, BGSAVE, and import " + directory + "/dump.rdb into a new cluster: balsa import --help");
+    }
+
+    private static String count(int groups) {
+        return groups == 1 ? "one group" : groups + " groups";
+    }
+
+    private void refuseMissing() {
+        if (missing.isEmpty()) {
+            return;
+        }
+        String names = missing.stream().map(id -> group(id).toString()).collect(Collectors.joining(" and "));
+        if (desired.nodes().size() == 1) {
+            throw new ConfigFile.ConfigException(names + " is missing, and with it the keys of a group: put it back. "
+                    + "If they are lost for good, make it as an empty directory, and the group starts without keys");
+        }
+        LOG.warn("{} is missing: the group's other members are asked for its data", names);
+    }
+
+    // -- directories without a map -----------------------------------------------------------------------------
+
+    private void derive() throws IOException {
+        toWrite = true;
+        TreeMap<Integer, @Nullable BitSet> used = new TreeMap<>();
+        Set<Integer> there = directories();
+        int count = desired.groups().size();
+        if (there.isEmpty() || count == 1 && there.equals(Set.of(0))) {
+            return;
+        }
+        for (int id : there) {
+            used.put(id, slotsIn(id));
+        }
+        if (used.values().stream().allMatch(slots -> slots != null && slots.isEmpty())) {
+            return;
+        }
+        boolean gapless = there.equals(IntStream.range(0, there.size()).boxed().collect(Collectors.toSet()));
+        if (there.containsAll(IntStream.range(0, count).boxed().toList()) && fits(used, count)) {
+            return;
+        }
+        if (gapless && fits(used, there.size())) {
+            throw differs(there.size(), null);
+        }
+        for (int groups = 1; groups < there.size(); groups++) {
+            if (fits(used, groups)) {
+                throw differs(groups, null);
+            }
+        }
+        if (fits(used, count)) {
+            IntStream.range(0, count).filter(id -> !there.contains(id)).forEach(missing::add);
+            refuseMissing();
+            return;
+        }
+        LOG.error("{} was written with different numbers of groups, so some of its keys are not found. "
+                + "'balsa log export' writes all keys of each group to a file", directory);
+    }
+
+    private Set<Integer> directories() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("g[0-9]{1,4}"))
+                    .map(name -> Integer.parseInt(name.substring(1)))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+    }
+
+    /** Null: not known. */
+    private @Nullable BitSet slotsIn(int group) {
+        try {
+            return seen.in(group(group));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} does not tell its slots", group(group), e);
+            return null;
+        }
+    }
+
+    /** Whether so many groups can have written what is there. Of what cannot be read we believe it. */
+    private static boolean fits(Map<Integer, @Nullable BitSet> used, int groups) {
+        for (var group : used.entrySet()) {
+            BitSet slots = group.getValue();
+            if (slots == null) {
+                if (group.getKey() >= groups) {
+                    return false;
+                }
+                continue;
+            }
+            BitSet others = (BitSet) slots.clone();
+            if (group.getKey() < groups) {
+                SlotRange own = StaticMap.range(group.getKey(), groups);
+                others.clear(own.first(), own.last() + 1);
+            }
+            if (!others.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Path group(int id) {
+        return directory.resolve("g" + id);
+    }
+}

@@ -1,0 +1,181 @@
+package dev.balsa.node.metrics;
+
+import dev.balsa.node.cluster.ClusterStats;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.keystats.KeyCounts;
+import dev.balsa.proxy.config.Settings;
+import dev.balsa.proxy.frontend.Frontend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The node as one INFO or one scrape finds it: what several figures need is looked up once. Owned by one thread. */
+public final class NodeSample {
+    /**
+     * Where everything is read.
+     *
+     * @param stats of the commands that the groups run
+     */
+    public record Sources(NodeState node, Settings settings, CommandStats stats, SlowLog slowLog, LatencyEvents events,
+            Sampler sampler) {}
+
+    /**
+     * One database, over all groups.
+     *
+     * @param expiring keys that expire
+     * @param fieldsExpiring hashes of which fields expire
+     */
+    record Database(String name, long keys, long expiring, long fieldsExpiring) {}
+
+    /** Asked when the first figure needs it. */
+    private static final class Once<T> {
+        private final Supplier<T> source;
+        private @Nullable T found;
+
+        Once(Supplier<T> source) {
+            this.source = source;
+        }
+
+        T get() {
+            T known = found;
+            if (known == null) {
+                known = source.get();
+                found = known;
+            }
+            return known;
+        }
+    }
+
+    private final Sources sources;
+    private final long millis = System.currentTimeMillis();
+    private final Once<List<GroupState>> groups;
+    private final Once<ProcessStats> process = new Once<>(ProcessStats::now);
+    private final Once<ReplicationStats> replication;
+    private final Once<ClusterStats> cluster;
+
+    public NodeSample(Sources sources) {
+        this.sources = sources;
+        this.groups = new Once<>(sources.node::groups);
+        this.replication = new Once<>(() -> ReplicationStats.of(sources.node, groups()));
+        this.cluster = new Once<>(() -> ClusterStats.of(sources.node));
+    }
+
+    /** When, in milliseconds since 1970. */
+    long millis() {
+        return millis;
+    }
+
+    NodeState node() {
+        return sources.node;
+    }
+
+    /** The value of a directive. */
+    public String setting(String name) {
+        return sources.settings.value(name);
+    }
+
+    public Frontend frontend() {
+        return sources.node.frontend();
+    }
+
+    CommandStats stats() {
+        return sources.stats;
+    }
+
+    SlowLog slowLog() {
+        return sources.slowLog;
+    }
+
+    LatencyEvents events() {
+        return sources.events;
+    }
+
+    Sampler sampler() {
+        return sources.sampler;
+    }
+
+    List<GroupState> groups() {
+        return groups.get();
+    }
+
+    public ProcessStats process() {
+        return process.get();
+    }
+
+    ReplicationStats replication() {
+        return replication.get();
+    }
+
+    ClusterStats cluster() {
+        return cluster.get();
+    }
+
+    long uptimeSeconds() {
+        return Math.max(0, millis - sources.node.startMillis()) / 1000;
+    }
+
+    /** The dump of all groups. */
+    Saves dump() {
+        return Saves.of(List.of(sources.node.dump()), millis);
+    }
+
+    /** Those of the groups, which shorten their logs as a rewrite does Redis' appendonly file. */
+    Saves snapshots() {
+        return Saves.of(groups().stream().map(GroupState::saved).toList(), millis);
+    }
+
+    /** Of what each group counts for itself. */
+    public long sum(ToLongFunction<GroupStats> figure) {
+        return groups().stream().map(GroupState::data).mapToLong(figure).sum();
+    }
+
+    /** Of what is about the same in every group. */
+    long most(ToLongFunction<GroupStats.Scripts> figure) {
+        return groups().stream().map(group -> group.data().scripts()).mapToLong(figure).max().orElse(0);
+    }
+
+    /** Exact bytes of keys, values and tables: what maxmemory bounds. */
+    public long usedBytes() {
+        return sum(GroupStats::usedBytes);
+    }
+
+    public long peakBytes() {
+        return Math.max(usedBytes(), sources.sampler.peakBytes());
+    }
+
+    public double peakPercent() {
+        return peakBytes() == 0 ? 100 : 100.0 * usedBytes() / peakBytes();
+    }
+
+    public long maxMemoryBytes() {
+        return Long.parseLong(setting("maxmemory"));
+    }
+
+    /** Physical memory of the process; where the system does not say, what is known. */
+    long residentBytes() {
+        long resident = process().residentBytes();
+        return resident < 0 ? usedBytes() : resident;
+    }
+
+    /** Those that take most memory, as many as metrics-prefixes says. */
+    List<KeyCounts.Prefix> prefixes() {
+        long most = Long.parseLong(setting("metrics-prefixes"));
+        return most == 0 ? List.of() : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
+    }
+
+    /** Those that have keys. */
+    List<Database> databases() {
+        List<Database> found = new ArrayList<>();
+        for (int i = 0; i < sources.node.config().databases(); i++) {
+            int database = i;
+            long keys = sum(group -> group.keys(database).count());
+            if (keys > 0) {
+                found.add(new Database("db" + i, keys, sum(group -> group.keys(database).withExpiry()),
+                        sum(group -> group.keys(database).withFieldExpiry())));
+            }
+        }
+        return found;
+    }
+}

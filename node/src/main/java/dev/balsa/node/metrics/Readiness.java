@@ -1,0 +1,140 @@
+package dev.balsa.node.metrics;
+
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.NodeReport;
+import dev.balsa.proto.resp.Args;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether this node serves every key as well as others would, and has all data, so that the next one may be restarted.
+ * What it lacks only the leaders know, so they are asked. Thread-safe.
+ */
+public final class Readiness {
+    /** Less than this is on its way at any time under load. */
+    private static final long BEHIND_MAX = 1_000;
+    private static final int ANSWER_MILLIS = 1_000;
+    private static final Args STATUS = InternalCommand.STATUS.args();
+
+    private final NodeState node;
+    private final Members members;
+    /** Later on a long script holds entries up, too, and does so at all members. */
+    private volatile boolean replayed;
+
+    /** Questions to other members. Thread-safe. */
+    @FunctionalInterface
+    public interface Members {
+        /** @param address of the member's cluster port */
+        CompletableFuture<byte[]> ask(String address, Args question);
+    }
+
+    public Readiness(NodeState node, Members members) {
+        this.node = node;
+        this.members = members;
+    }
+
+    /** One sentence that says what is missing; null: nothing. */
+    @Nullable String unready() {
+        // One that is on other nodes from now on need not be here.
+        List<GroupState> groups = node.groups().stream()
+                .filter(group -> group.spec().members().contains(node.nodeId())).toList();
+        for (GroupState group : groups) {
+            String problem = group.raft().problem();
+            if (problem != null) {
+                return "group " + group.id() + ": " + problem;
+            }
+            if (node.leaders().leader(group.id()) == null) {
+                return "group " + group.id() + " has no leader" + unknownMembers();
+            }
+        }
+        if (!replayed && node.isBehind()) {
+            return "the log is still being applied";
+        }
+        String behind = behind(groups);
+        if (behind == null) {
+            replayed = true;
+        }
+        return behind;
+    }
+
+    private @Nullable String behind(List<GroupState> groups) {
+        Map<String, CompletableFuture<Map<Integer, Long>>> answers = new HashMap<>();
+        for (GroupState group : groups) {
+            String leader = leaderElsewhere(group);
+            if (leader != null) {
+                answers.computeIfAbsent(leader, this::committed);
+            }
+        }
+        for (GroupState group : groups) {
+            String leader = leaderElsewhere(group);
+            CompletableFuture<Map<Integer, Long>> answer = leader == null ? null : answers.get(leader);
+            if (answer == null) {
+                continue;
+            }
+            Map<Integer, Long> committed = answer.exceptionally(_ -> Map.of()).join();
+            if (committed.isEmpty()) {
+                return "group " + group.id() + " is led at " + leader + ", which does not answer";
+            }
+            long behind = committed.getOrDefault(group.id(), 0L) - group.raft().appliedIndex();
+            if (behind > BEHIND_MAX) {
+                return String.format(Locale.ROOT, "group %d is %,d entries behind", group.id(), behind);
+            }
+        }
+        return null;
+    }
+
+    /** Cluster address of the node that leads the group; null: this one does, or that one cannot be asked. */
+    private @Nullable String leaderElsewhere(GroupState group) {
+        ClusterMap.Node leader = node.leaders().leader(group.id());
+        return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0
+                ? null : leader.clusterAddress();
+    }
+
+    /** What each group there has committed; fails, or is empty, if there is no such answer in time. */
+    private CompletableFuture<Map<Integer, Long>> committed(String address) {
+        return members.ask(address, STATUS).thenApply(Readiness::committed)
+                .orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static Map<Integer, Long> committed(byte[] status) {
+        Map<Integer, Long> committed = new HashMap<>();
+        NodeReport.of(status).list("groups")
+                .forEach(group -> committed.put((int) group.number("id"), group.number("committed-index")));
+        return committed;
+    }
+
+    /** Why there may be no majority: names of members that nobody knows an address of. */
+    private String unknownMembers() {
+        List<CompletableFuture<String>> searched = new ArrayList<>();
+        node.map().nodes().stream().map(ClusterMap.Node::host).distinct().forEach(host -> {
+            CompletableFuture<String> found = new CompletableFuture<>();
+            Thread.ofVirtual().name("resolve").start(() -> found.complete(resolves(host) ? "" : host));
+            searched.add(found.completeOnTimeout("", ANSWER_MILLIS, TimeUnit.MILLISECONDS));
+        });
+        List<String> unknown = searched.stream()
+                .map(CompletableFuture::join)
+                .filter(Predicate.not(String::isEmpty))
+                .toList();
+        return unknown.isEmpty() ? "" : ": " + String.join(", ", unknown) + (unknown.size() == 1 ? " does" : " do")
+                + " not resolve";
+    }
+
+    private static boolean resolves(String host) {
+        try {
+            InetAddress.getByName(host);
+            return true;
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.balsa.node.metrics;
+
+import dev.balsa.node.client.Json;
+import dev.balsa.node.replica.GroupTimes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a collector of OpenTelemetry of slow requests: a span for each, and in it one for each of its steps, as JSON by
+ * HTTP. Never their arguments. In batches; what a slow collector does not take in time is dropped. Thread-safe.
+ */
+public final class SpanExport {
+    private static final Logger LOG = LoggerFactory.getLogger(SpanExport.class);
+    private static final int WAITING_MAX = 512;
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final String PATH = "/v1/traces";
+
+    private final URI endpoint;
+    private final String nodeId;
+    private final BlockingQueue<SlowRequests.Entry> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final AtomicBoolean sending = new AtomicBoolean();
+    private volatile boolean failed;
+
+    /** @param address of the collector, with or without a path */
+    public SpanExport(String address, String nodeId) {
+        URI given = URI.create(address);
+        this.endpoint = given.getPath().length() > 1 ? given : given.resolve(PATH);
+        this.nodeId = nodeId;
+    }
+
+    void add(SlowRequests.Entry entry) {
+        var _ = waiting.offer(entry);
+    }
+
+    /** Sends what waits, if the batch before has been taken. To be called about each second; returns at once. */
+    void send() {
+        if (!waiting.isEmpty() && sending.compareAndSet(false, true)) {
+            List<SlowRequests.Entry> batch = new ArrayList<>();
+            waiting.drainTo(batch);
+            Thread.ofVirtual().name("traces").start(() -> {
+                try {
+                    post(json(batch));
+                } finally {
+                    sending.set(false);
+                }
+            });
+        }
+    }
+
+    private void post(String body) {
+        String problem = "";
+        try {
+            HttpURLConnection connection = (HttpURLConnection) endpoint.toURL().openConnection();
+            connection.setInstanceFollowRedirects(false);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/json");
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(body.getBytes(StandardCharsets.UTF_8));
+            }
+            int status = connection.getResponseCode();
+            problem = status / 100 == 2 ? "" : "it answers " + status;
+            connection.disconnect();
+        } catch (IOException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        if (!problem.isEmpty() && !failed) {
+            LOG.warn("traces cannot be sent to {}: {}", endpoint, problem);
+        }
+        failed = !problem.isEmpty();
+    }
+
+    String json(List<SlowRequests.Entry> batch) {
+        List<Object> spans = new ArrayList<>();
+        batch.forEach(entry -> request(spans, entry));
+        List<Object> service = List.of(text("service.name", "balsa"), text("service.version", Versions.BALSA),
+                text("service.instance.id", nodeId));
+        return Json.line(Json.object("resourceSpans",
+                List.of(Json.object("resource", Json.object("attributes", service),
+                "scopeSpans", List.of(Json.object("scope", Json.object("name", "balsa"), "spans", spans))))));
+    }
+
+    private static void request(List<Object> spans, SlowRequests.Entry entry) {
+        String trace = id(16);
+        String request = id(8);
+        long from = entry.millis * 1_000_000;
+        String name = new String(entry.arguments.getFirst(), StandardCharsets.US_ASCII).toUpperCase(Locale.ROOT)
+                .replaceAll("[^A-Z0-9._-]", "_");
+        String client = entry.client == null ? "" : entry.client.address().replaceAll("[^\\w.:\\[\\]-]", "_");
+        List<Object> attributes = List.of(text("db.system.name", "redis"), text("db.operation.name", name),
+                text("network.peer.address", client.replaceAll(":\\d+$", "")));
+        span(spans, trace, request, "", name, 2, from, entry.nanos(), attributes);
+        GroupTimes.Steps steps = entry.steps;
+        long at = step(spans, trace, request, "queue", from, steps.queue());
+        at = step(spans, trace, request, "log", at, steps.log());
+        at = step(spans, trace, request, "sync", at, steps.sync());
+        at = step(spans, trace, request, "majority", at, steps.majority());
+        at = step(spans, trace, request, "apply", at, steps.apply());
+        at = step(spans, trace, request, "run", at, entry.runNanos);
+        var _ = step(spans, trace, request, "reply", at, from + entry.nanos() - at);
+    }
+
+    /** Returns when it ended. */
+    private static long step(List<Object> spans, String trace, String parent, String name, long from, long nanos) {
+        if (nanos > 0) {
+            span(spans, trace, id(8), parent, name, 1, from, nanos, List.of());
+        }
+        return from + Math.max(0, nanos);
+    }
+
+    /** @param kind 1 = within the process, 2 = of a server */
+    private static void span(List<Object> spans, String trace, String id, String parent, String name, int kind,
+            long from, long nanos, List<Object> attributes) {
+        spans.add(Json.object("traceId", trace, "spanId", id, "parentSpanId", parent, "name", name, "kind", kind,
+                "startTimeUnixNano", Long.toString(from), "endTimeUnixNano", Long.toString(from + nanos),
+                "attributes", attributes));
+    }
+
+    private static Object text(String key, String value) {
+        return Json.object("key", key, "value", Json.object("stringValue", value));
+    }
+
+    private static String id(int bytes) {
+        byte[] random = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(random);
+        random[0] |= 1; // All zeros would be none.
+        return HexFormat.of().formatHex(random);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.balsa.node.metrics;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Properties;
+
+/** The versions that this process reports. */
+public final class Versions {
+    /** The Redis whose commands and replies are served: clients choose their features by it. */
+    public static final String REDIS = "7.2.6";
+
+    /**
+     * The version of this build with its commit, such as {@code 0.1.0+76dff068}. The suffix {@code .dirty} marks
+     * uncommitted changes. A build outside a Git checkout has no commit.
+     */
+    public static final String BALSA = balsa();
+
+    private Versions() {}
+
+    private static String balsa() {
+        try (InputStream in = Versions.class.getResourceAsStream("build.properties")) {
+            if (in == null) {
+                return Objects.requireNonNullElse(
+                        Versions.class.getPackage().getImplementationVersion(), "development");
+            }
+            Properties build = new Properties();
+            build.load(in);
+            return build.getProperty("git.build.version") + "+" + build.getProperty("git.commit.id.abbrev")
+                    + (Boolean.parseBoolean(build.getProperty("git.dirty")) ? ".dirty" : "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.balsa.node.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.proto.resp.RespReply;
+import dev.balsa.proto.resp.RespWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class HistoryTest {
+    private static final int FIGURES = 10;
+    private static final int REQUESTS = 0;
+    private static final int CLIENTS = 4;
+
+    private final History history = new History();
+
+    private void take(long seconds, long requests, long clients) {
+        long[] figures = new long[FIGURES];
+        figures[REQUESTS] = requests;
+        figures[CLIENTS] = clients;
+        history.take(seconds * 1_000, figures);
+    }
+
+    private String told(long seconds) {
+        RespWriter out = new RespWriter(1024);
+        history.write(out, seconds);
+        return RespReply.parse(out.copy()).toString().replace("(integer) ", "").replaceAll("[\"\\[\\],]", "");
+    }
+
+    @Test
+    void what_only_grows_becomes_a_rate_and_what_was_missed_stays_open() {
+        take(1_000, 50, 1);
+        take(1_005, 150, 2);
+        take(1_010, 40, 3);
+        take(1_020, 140, 4);
+        assertThat(told(3_600)).contains("step 5", "last 1020", "requests 20 0 -1 10", "clients 2 3 -1 4");
+        assertThat(told(5)).contains("requests 10", "clients 4");
+    }
+
+    @Test
+    void more_than_an_hour_is_told_by_means_and_an_hour_is_all_that_is_kept_exactly() {
+        for (int i = 0; i <= 1_000; i++) {
+            take(120_000 + 5L * i, 10L * i, i % 2 == 0 ? 0 : 10);
+        }
+        assertThat(told(86_400)).contains("step 120", "requests 2 2 2");
+        RespWriter out = new RespWriter(1024);
+        history.write(out, 3_600);
+        String points = new String(out.array(), 0, out.length(), StandardCharsets.US_ASCII);
+        assertThat(Arrays.stream(points.split("\r\n")).filter("*720"::equals)).hasSize(FIGURES);
+    }
+}

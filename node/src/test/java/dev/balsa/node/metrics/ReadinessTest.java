@@ -1,0 +1,88 @@
+package dev.balsa.node.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.cluster.LeaderTable;
+import dev.balsa.node.replica.GroupStats;
+import dev.balsa.node.replica.GroupTimes;
+import dev.balsa.node.replica.SavedState;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.SlotRange;
+import dev.balsa.raft.GroupStatus;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Node "a", which follows node "b" in group 2. No network is asked for "b..invalid", which cannot be a name. */
+class ReadinessTest {
+    private static final long APPLIED = 5_000;
+
+    private final List<SlotRange> slots = List.of(new SlotRange(0, 16_383));
+    private final ClusterMap map = new ClusterMap(1,
+            List.of(new ClusterMap.Node("a", "127.0.0.1", 1, 2, 3), new ClusterMap.Node("b", "b..invalid", 4, 5, 6)),
+            List.of(new ClusterMap.Group(2, slots, List.of("a", "b"))));
+    private final LeaderTable leaders = new LeaderTable(map);
+    private @Nullable String problem;
+
+    private @Nullable String unready(Readiness.Members members) {
+        GroupStatus raft = new GroupStatus("follower", 1, "b..invalid:6", 1, APPLIED, APPLIED, APPLIED, 0, 0, List.of(),
+                problem);
+        GroupStats data = new GroupStats(List.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+                new GroupStats.Scripts(0, 0, 0, 0), 0);
+        GroupState group = new GroupState(map.groups().getFirst(), null, 0, raft, data,
+                new SavedState.View(0, true, -1, 0, 0, 0),
+                new GroupTimes());
+        NodeState node = (NodeState) Proxy.newProxyInstance(NodeState.class.getClassLoader(),
+                new Class<?>[] {NodeState.class}, (_, method, _) -> switch (method.getName()) {
+                    case "nodeId" -> "a";
+                    case "map" -> map;
+                    case "leaders" -> leaders;
+                    case "groups" -> List.of(group);
+                    case "isBehind" -> false;
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+        return new Readiness(node, members).unready();
+    }
+
+    /** BALSA STATUS of the leader, as far as it is read. */
+    private static CompletableFuture<byte[]> committed(String address, long index) {
+        assertThat(address).isEqualTo("b..invalid:5");
+        RespWriter reply = new RespWriter(128);
+        reply.map(1);
+        reply.bulk("groups");
+        reply.array(1);
+        reply.map(2);
+        reply.bulk("id");
+        reply.integer(2);
+        reply.bulk("committed-index");
+        reply.integer(index);
+        return CompletableFuture.completedFuture(reply.copy());
+    }
+
+    @Test
+    void who_lacks_much_of_what_the_leader_has_is_not_ready() {
+        leaders.onLeader(2, 1, "b..invalid:6");
+        assertThat(unready((address, _) -> committed(address, APPLIED + 81_000)))
+                .isEqualTo("group 2 is 81,000 entries behind");
+        assertThat(unready((address, _) -> committed(address, APPLIED + 10))).isNull();
+    }
+
+    @Test
+    void a_leader_that_does_not_answer_serves_nobody_here() {
+        leaders.onLeader(2, 1, "b..invalid:6");
+        assertThat(unready((_, _) -> CompletableFuture.failedFuture(new IOException("no"))))
+                .isEqualTo("group 2 is led at b..invalid:5, which does not answer");
+    }
+
+    @Test
+    void without_a_leader_members_are_named_that_nobody_finds() {
+        assertThat(unready((address, _) -> committed(address, 0)))
+                .isEqualTo("group 2 has no leader: b..invalid does not resolve");
+        problem = "the disk is full";
+        assertThat(unready((address, _) -> committed(address, 0))).isEqualTo("group 2: the disk is full");
+    }
+}
