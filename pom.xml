@@ -16,9 +16,17 @@
 
   <modules>
     <module>proto</module>
-    <module>raft</module>
-    <module>client-proxy</module>
-    <module>node</module>
+    <module>raft/api</module>
+    <module>raft/log</module>
+    <module>raft/jraft</module>
+    <module>client-proxy/runtime</module>
+    <module>client-proxy/frontend</module>
+    <module>node/lua</module>
+    <module>node/engine</module>
+    <module>node/commands</module>
+    <module>node/replica</module>
+    <module>node/cluster</module>
+    <module>node/server</module>
     <module>chaos-tests</module>
   </modules>
 
@@ -38,6 +46,8 @@
     <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <aws.version>2.59.7</aws.version>
+    <jackson.version>2.22.3</jackson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <preact.version>10.27.2</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -112,6 +122,10 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <!-- S3 for backups, with the credential sources, retries and checksums of every AWS tool. sts is for IAM roles. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- The JSON of the command line and of trace exports. -->
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <!-- Reads the key forms of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <!-- The console's tables change each second without losing focus or selection: 5 KB that are better than our own. One file of it is put into the jar. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <!-- Null annotations, checked by NullAway. -->
@@ -149,12 +163,22 @@
 
       <!-- Our own modules. -->
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-client-proxy</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-jraft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-lua</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-node</artifactId><version>${project.version}</version></dependency>
-      <!-- What the tests of all modules use: the packages testkit among their tests. -->
+      <!-- Test helpers that other modules use. -->
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-client-proxy</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -162,6 +186,7 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -181,7 +206,7 @@
             <execution>
               <id>testkit</id>
               <!-- Also in a build without tests, then empty: Maven looks for it. -->
-              <configuration><skip>false</skip><includes><include>**/testkit/**</include></includes></configuration>
+              <configuration><skip>false</skip><excludes><exclude>commands/**</exclude></excludes></configuration>
             </execution>
           </executions>
         </plugin>
@@ -219,6 +244,8 @@
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${surefire.forks}</forkCount>
             <systemPropertyVariables>
+              <!-- Modules below the processes have no logging backend. -->
+              <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <!-- The architecture rules match names, so they need no classes of the JDK or of libraries. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
             </systemPropertyVariables>

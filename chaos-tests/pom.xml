@@ -13,7 +13,7 @@
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-client-proxy</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -51,4 +51,4 @@ jobs:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
       - run: .ci/lint
-      - run: client-proxy/src/test/console/check
+      - run: client-proxy/frontend/src/test/console/check
