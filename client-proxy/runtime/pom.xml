@@ -6,7 +6,7 @@
   <name>Balsa Runtime</name>
   <description>What every process needs: configuration, TLS, the backend interface, two-phase commit and session recovery.</description>
 
-  <properties><surefire.machine>${surefire.elsewhere}</surefire.machine></properties>
+  <properties><surefire.forks>1</surefire.forks><surefire.machine>${surefire.elsewhere}</surefire.machine></properties>
 
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId></dependency>

@@ -6,6 +6,8 @@
   <name>Balsa Cluster</name>
   <description>The control plane: topology, controllers and slot migration.</description>
 
+  <properties><surefire.forks>1</surefire.forks></properties>
+
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>

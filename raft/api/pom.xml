@@ -6,6 +6,8 @@
   <name>Balsa Raft API</name>
   <description>The interfaces of replication: groups, proposals, read barriers and state machines.</description>
 
+  <properties><surefire.forks>1</surefire.forks></properties>
+
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

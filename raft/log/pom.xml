@@ -7,7 +7,7 @@
   <description>The segment log, and the journal that syncs several logs at once.</description>
 
   <properties>
-    <surefire.forks>3</surefire.forks>
+    <surefire.forks>1</surefire.forks>
     <surefire.machine>-XX:TieredStopAtLevel=1</surefire.machine>
   </properties>
 

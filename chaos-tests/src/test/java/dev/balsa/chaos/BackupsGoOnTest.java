@@ -37,7 +37,7 @@ class BackupsGoOnTest {
     Path directory;
 
     @Test
-    void the_next_keeper_goes_on_where_the_last_one_ended() throws Exception {
+    void the_next_writer_goes_on_where_the_last_one_ended() throws Exception {
         RedisServer.require();
         Path place = directory.resolve("backups");
         try (TestCluster cluster = TestCluster.create(directory, 3, 3, "backup-to " + place, "backup-every 1d",
@@ -48,16 +48,16 @@ class BackupsGoOnTest {
             transfers.start();
             await().atMost(TIMEOUT).until(() -> count(place, "manifest") == 1 && count(place, "aof") > 3);
             Instant before = Instant.now();
-            awaitMoment(place, before);
+            awaitRecoveryPoint(place, before);
             NodeProcess keeper = Until.oneLeads(cluster);
             keeper.kill();
             Instant between = Instant.now();
             await().atMost(TIMEOUT).until(() -> count(place, "next") == 1);
             Instant after = Instant.now();
-            awaitMoment(place, after);
+            awaitRecoveryPoint(place, after);
             transfers.stop();
             Instant end = Instant.now();
-            awaitMoment(place, end.minusSeconds(2));
+            awaitRecoveryPoint(place, end.minusSeconds(2));
             assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(1);
             for (Instant at : List.of(before, between, after, end.minusSeconds(2))) {
                 assertWhole(place, at, transfers);
@@ -67,7 +67,7 @@ class BackupsGoOnTest {
 
     @Nightly
     @Test
-    void each_moment_that_is_listed_is_whole_while_slots_move_and_groups_come_and_go() throws Exception {
+    void each_instant_that_is_listed_is_whole_while_slots_move_and_groups_come_and_go() throws Exception {
         RedisServer.require();
         Path place = directory.resolve("backups");
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, "backup-to " + place, "backup-every 1d")) {
@@ -80,10 +80,10 @@ class BackupsGoOnTest {
             for (List<String> change : List.of(List.of("groups", "3", "--wait", "60"),
                     List.of("move", "0-99", "--to", "1"), List.of("groups", "2", "--wait", "60"))) {
                 Instant before = Instant.now();
-                awaitMoment(place, before);
+                awaitRecoveryPoint(place, before);
                 Cli.cluster(cluster.node(1), change.toArray(String[]::new));
                 Instant after = Instant.now();
-                awaitMoment(place, after);
+                awaitRecoveryPoint(place, after);
                 System.out.println(change + ": restorable after " + Duration.between(after, Instant.now()));
                 cuts.addAll(List.of(before, after));
             }
@@ -126,7 +126,7 @@ class BackupsGoOnTest {
         }
     }
 
-    private void awaitMoment(Path place, Instant at) {
+    private void awaitRecoveryPoint(Path place, Instant at) {
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(restore(place, at)).containsPattern(MOMENT));
     }
 

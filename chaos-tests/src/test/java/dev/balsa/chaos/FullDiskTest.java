@@ -98,14 +98,14 @@ class FullDiskTest {
     }
 
     @Test
-    void full_followers_make_the_leader_refuse_writes_until_there_is_room() throws Exception {
+    void full_followers_make_the_leader_refuse_writes_until_there_is_space() throws Exception {
         int leader = Until.oneLeads(cluster).number();
         refusesWhileFull(List.of(cluster.node(leader % 3 + 1), cluster.node((leader + 1) % 3 + 1)));
-        goesOnWithRoom();
+        resumesWithSpace();
     }
 
     @Test
-    void a_full_majority_with_the_leader_refuses_writes_until_there_is_room() throws Exception {
+    void a_full_majority_with_the_leader_refuses_writes_until_there_is_space() throws Exception {
         int leader = Until.oneLeads(cluster).number();
         refusesWhileFull(List.of(cluster.node(leader), cluster.node(leader % 3 + 1)));
         // Those that are left need a vote that is written to a full disk.
@@ -114,7 +114,7 @@ class FullDiskTest {
         NodeProcess other = cluster.node(last.number() % 3 + 1);
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(other, "GET", "probe")).isIn("$1", "$2"));
         last.resume();
-        goesOnWithRoom();
+        resumesWithSpace();
     }
 
     private void refusesWhileFull(List<NodeProcess> full) throws IOException {
@@ -131,7 +131,7 @@ class FullDiskTest {
         }
     }
 
-    private void goesOnWithRoom() throws IOException {
+    private void resumesWithSpace() throws IOException {
         for (SmallDisk disk : disks) {
             disk.free();
         }

@@ -60,7 +60,7 @@ class KeptCopiesTest {
     private @Nullable Process keeper;
 
     @AfterEach
-    void endKeeper() throws InterruptedException {
+    void stopWriter() throws InterruptedException {
         if (keeper != null) {
             keeper.destroyForcibly().waitFor();
         }
@@ -81,15 +81,15 @@ class KeptCopiesTest {
                     RedisServer.start(redisDirectory, "--replicaof", first.host(), "" + first.plain())) {
                 transfers.start();
                 Thread writer = Thread.ofPlatform().daemon().start(() -> write(cluster, new Random(seed)));
-                keeper = keeper(place, first);
+                keeper = writer(place, first);
                 await().atMost(TIMEOUT).untilAsserted(
                         () -> assertThat(Cli.balsa("backup", "list", place)).contains("any second up to"));
                 Instant from = Instant.now();
                 for (int kill = 0; kill < KILLS; kill++) {
                     awaitSeconds(SECONDS / (KILLS + 1));
                     killLeader(cluster);
-                    endKeeper();
-                    keeper = keeper(place, first);
+                    stopWriter();
+                    keeper = writer(place, first);
                     awaitCopy(place, Instant.now());
                 }
                 awaitSeconds(SECONDS / (KILLS + 1));
@@ -100,7 +100,7 @@ class KeptCopiesTest {
                 transfers.stop();
                 writer.join();
                 assertSame(first, redis);
-                endKeeper();
+                stopWriter();
                 Random random = new Random(seed);
                 for (int i = 0; i < RESTORED; i++) {
                     assertWhole(place, Instant.ofEpochMilli(random.nextLong(from.toEpochMilli(), to.toEpochMilli())),
@@ -138,7 +138,7 @@ class KeptCopiesTest {
         }
     }
 
-    private Process keeper(String place, NodeProcess.Ports node) throws IOException {
+    private Process writer(String place, NodeProcess.Ports node) throws IOException {
         return Cli.start(directory.resolve("keeper.log"), List.of(), "backup", "keep", place, "--addr",
                 node.host() + ":" + node.plain(), "--every", "10m", "--spool", directory.toString());
     }

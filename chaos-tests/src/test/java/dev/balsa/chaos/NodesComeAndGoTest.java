@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Integration
 class NodesComeAndGoTest extends ThreeNodes {
     @Test
-    void a_dead_node_is_replaced_and_a_leader_removed_and_nothing_is_lost() throws Exception {
+    void a_failed_node_is_replaced_and_a_leader_removed_and_nothing_is_lost() throws Exception {
         try (AcknowledgedWrites writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 500);

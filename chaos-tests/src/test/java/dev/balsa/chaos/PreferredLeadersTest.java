@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Nightly
 class PreferredLeadersTest extends ThreeNodes {
     @Test
-    void wishes_hold_when_leaders_die_and_a_node_is_replaced_and_nothing_is_lost() throws Exception {
+    void preferences_hold_when_leaders_die_and_a_node_is_replaced_and_nothing_is_lost() throws Exception {
         try (AcknowledgedWrites writes = new AcknowledgedWrites(10, attempt -> cluster.node(attempt % 2 + 1).ports())) {
             writes.start();
             Until.acknowledged(writes, 200);

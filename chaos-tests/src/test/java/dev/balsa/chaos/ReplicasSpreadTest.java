@@ -23,7 +23,7 @@ class ReplicasSpreadTest {
     Path directory;
 
     @Test
-    void replicas_go_to_fewer_nodes_and_from_a_dead_one_to_others_and_nothing_is_lost() throws Exception {
+    void replicas_go_to_fewer_nodes_and_from_a_failed_one_to_others_and_nothing_is_lost() throws Exception {
         try (TestCluster cluster = TestCluster.create(directory, 3, GROUPS, REPLACED_SOON);
                 AcknowledgedWrites writes = new AcknowledgedWrites(
                         8, attempt -> cluster.node(attempt % cluster.nodes().size() + 1).ports())) {

@@ -64,7 +64,7 @@ class AccountingTest {
     }
 
     @Test
-    void a_key_dies_in_time_and_stays_dead() {
+    void a_key_expires_in_time_and_stays_expired() {
         Checker expiry = new Expiry(5);
         String set = "0@10 invoke set [1 100]";
         assertThat(found(expiry, set, "0@11 ok set [1 100]", "1@50 invoke read [1 nil]", "1@51 ok read [1 1]",
@@ -108,7 +108,7 @@ class AccountingTest {
     }
 
     @Test
-    void availability_tells_gaps_and_recovery() {
+    void availability_reports_gaps_and_recovery() {
         Availability availability = new Availability(10_000);
         String[] calm = {"0@1 invoke add 1", "0@2 ok add 1", "n@100 info kill", "0@101 invoke add 2",
             "0@200 fail add 2", "n@300 info heal", "0@500 invoke add 3", "0@900 fail add 3", "0@950 invoke add 4",

@@ -25,7 +25,7 @@ class AnswersTest {
     }
 
     @Test
-    void a_client_that_waits_in_vain_is_told_of() {
+    void a_client_that_waits_in_vain_is_reported() {
         recorder.invoke(0, "run", Value.word("blpop"));
         recorder.info(0, "run", Value.word("blpop"), Answers.NONE + " to BLPOP k 0.1");
         assertThat(judge().anomalies()).singleElement().satisfies(found -> {
@@ -35,7 +35,7 @@ class AnswersTest {
     }
 
     @Test
-    void internal_errors_are_told_of_once_each() {
+    void internal_errors_are_reported_once_each() {
         for (int i = 0; i < 3; i++) {
             recorder.invoke(0, "run", Value.word("lpop"));
             recorder.fail(0, "run", Value.word("lpop"), "ERR internal error in 'lpop': java.lang.NullPointerException");

@@ -110,7 +110,7 @@ class ListAppendTest {
     }
 
     @Test
-    void a_cycle_is_told_edge_by_edge() {
+    void a_cycle_is_reported_edge_by_edge() {
         Verdict verdict = CHECKER.check(history(together("[[:append 1 1] [:r 2 [2]]]", "[[:append 2 2] [:r 1 [1]]]")));
         assertThat(verdict.anomalies().getFirst().explanation())
                 .contains("was read by (key 1: saw 1)", "was read by (key 2: saw 2)");

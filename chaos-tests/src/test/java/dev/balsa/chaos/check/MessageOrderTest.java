@@ -13,37 +13,38 @@ class MessageOrderTest {
 
     @Test
     void two_publishers_may_come_in_any_order() {
-        assertThat(found(MESSAGES, published(1, 10), published(2, 11), heard(5, "1"), published(3, 10),
-                heard(5, "2 3"), heard(6, "2 1 3"))).isEmpty();
+        assertThat(found(MESSAGES, published(1, 10), published(2, 11), received(5, "1"), published(3, 10),
+                received(5, "2 3"), received(6, "2 1 3"))).isEmpty();
     }
 
     @Test
-    void a_publisher_of_an_unknown_outcome_may_have_been_heard() {
+    void a_publisher_of_an_unknown_outcome_may_have_been_received() {
         assertThat(found(MESSAGES, "0 invoke publish 1", "0 info publish 1", "1 invoke listen",
                 "1 ok listen {:session 5, :messages [1]}")).isEmpty();
     }
 
     @Test
     void a_message_comes_once() {
-        assertThat(found(MESSAGES, published(1, 10), heard(5, "1"), heard(5, "1"))).containsExactly("duplicate");
-        assertThat(found(MESSAGES, published(1, 10), heard(5, "1"), heard(6, "1"))).as("another session").isEmpty();
+        assertThat(found(MESSAGES, published(1, 10), received(5, "1"), received(5, "1"))).containsExactly("duplicate");
+        assertThat(found(MESSAGES, published(1, 10), received(5, "1"), received(6, "1"))).as("another session")
+                .isEmpty();
     }
 
     @Test
     void one_publishers_messages_keep_their_order() {
-        assertThat(found(MESSAGES, published(1, 10), published(2, 10), heard(5, "2 1")))
+        assertThat(found(MESSAGES, published(1, 10), published(2, 10), received(5, "2 1")))
                 .containsExactly("out of order");
-        assertThat(found(MESSAGES, published(1, 10), published(2, 10), heard(5, "2"), heard(5, "1")))
+        assertThat(found(MESSAGES, published(1, 10), published(2, 10), received(5, "2"), received(5, "1")))
                 .containsExactly("out of order");
-        assertThat(found(MESSAGES, published(1, 0), published(2, 0), heard(5, "2 1"))).as("by a proxy").isEmpty();
+        assertThat(found(MESSAGES, published(1, 0), published(2, 0), received(5, "2 1"))).as("by a proxy").isEmpty();
     }
 
     @Test
     void nothing_comes_that_was_not_published() {
-        assertThat(found(MESSAGES, heard(5, "1"))).containsExactly("unexpected");
+        assertThat(found(MESSAGES, received(5, "1"))).containsExactly("unexpected");
         assertThat(found(MESSAGES, "0 invoke publish 1", "0 fail publish 1", "1 invoke listen",
                 "1 ok listen {:session 5, :messages [1]}")).containsExactly("unexpected");
-        assertThat(found(MESSAGES, heard(5, "1"), published(1, 10))).containsExactly("unexpected");
+        assertThat(found(MESSAGES, received(5, "1"), published(1, 10))).containsExactly("unexpected");
     }
 
     @Test
@@ -80,7 +81,7 @@ class MessageOrderTest {
         return "0 invoke publish " + message + "\n0 ok publish [" + message + " " + session + "]";
     }
 
-    private static String heard(int session, String messages) {
+    private static String received(int session, String messages) {
         return "1 invoke listen\n1 ok listen {:session " + session + ", :messages [" + messages + "]}";
     }
 

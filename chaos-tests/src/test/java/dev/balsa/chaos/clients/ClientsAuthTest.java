@@ -73,7 +73,7 @@ class ClientsAuthTest {
     }
 
     @Test
-    void jedis_tells_of_a_wrong_password() {
+    void jedis_reports_a_wrong_password() {
         assertThatThrownBy(() -> {
             try (RedisClient jedis = jedis(1, "wrong")) {
                 jedis.get("a");

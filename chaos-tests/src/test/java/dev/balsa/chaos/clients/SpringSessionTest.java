@@ -133,7 +133,7 @@ class SpringSessionTest {
         session.setAttribute("cart", "three apples");
         session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
         sessions.save(session);
-        heard(SessionCreatedEvent.class, session.getId());
+        received(SessionCreatedEvent.class, session.getId());
 
         S found = sessions.findById(session.getId());
         assertThat(found).isNotNull();
@@ -154,18 +154,18 @@ class SpringSessionTest {
         sessions.deleteById(after);
         assertThat(sessions.findById(after)).isNull();
         assertThat(sessions.findByPrincipalName(user)).isEmpty();
-        heard(SessionDeletedEvent.class, after);
+        received(SessionDeletedEvent.class, after);
 
         S idle = sessions.createSession();
         idle.setMaxInactiveInterval(Duration.ofSeconds(1));
         idle.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
         sessions.save(idle);
-        heard(SessionExpiredEvent.class, idle.getId());
+        received(SessionExpiredEvent.class, idle.getId());
         assertThat(sessions.findById(idle.getId())).isNull();
         assertThat(sessions.findByPrincipalName(user)).isEmpty();
     }
 
-    private void heard(Class<? extends AbstractSessionEvent> kind, String session) {
+    private void received(Class<? extends AbstractSessionEvent> kind, String session) {
         await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> assertThat(events)
                 .anyMatch(event -> kind.isInstance(event) && event.getSessionId().equals(session)));
     }

@@ -15,7 +15,7 @@ class EndedTest {
     Path directory;
 
     @Test
-    void only_who_was_not_told_to_end_has_ended_by_itself() throws Exception {
+    void only_who_was_not_asked_to_end_has_ended_by_itself() throws Exception {
         // In the place of a node: one that never ends by itself.
         ChildProcess killed = new ChildProcess(
                 List.of("help"), directory.resolve("killed.log"), List.of("sh", "-c", "exec tail -f /dev/null"));

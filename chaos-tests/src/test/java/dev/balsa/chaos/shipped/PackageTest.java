@@ -43,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Integration
 class PackageTest {
     private static final long TAR_BYTES_MAX = 70_000_000;
-    /** Referenced only by the circuit breakers of commons-lang3, which JRaft does not use. */
-    private static final Set<String> UNUSED_MODULES = Set.of("java.desktop");
+    /** Referenced only by unused code: the circuit breakers of commons-lang3, and the LDAP store of Bouncy Castle. */
+    private static final Set<String> UNUSED_MODULES = Set.of("java.desktop", "java.sql");
     private static final Map<String, String> NO_VARIABLES = Map.of();
 
     @TempDir

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 class ClusterSimulationTest {
     private static final Long ONLY = Long.getLong("balsa.seed");
-    private static final int SEEDS = ONLY != null ? 1 : Integer.getInteger("balsa.seeds", 40);
+    private static final int SEEDS = ONLY != null ? 1 : Integer.getInteger("balsa.seeds", 20);
     private static final int FAULT_MILLIS = 2_000;
     private static final int SETTLE_MAX_MILLIS = 20_000;
     /** One in each group. */

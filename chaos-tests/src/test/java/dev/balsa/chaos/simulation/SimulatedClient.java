@@ -102,11 +102,11 @@ final class SimulatedClient {
             return;
         }
         boolean linkIsLost = operation.sent && (!up || nowMillis >= operation.sentMillis + LINK_MILLIS);
-        if (isNumbered(operation) && linkIsLost) {
+        if (hasSession(operation) && linkIsLost) {
             operation.attempts++;
             operation.unsure |= sender != 0;
             elsewhere(operation, nowMillis);
-        } else if (nowMillis >= operation.untilMillis && !isNumbered(operation)) {
+        } else if (nowMillis >= operation.untilMillis && !hasSession(operation)) {
             giveUp();
         } else if (!operation.sent && nowMillis >= operation.sendMillis) {
             if (up) {
@@ -134,19 +134,19 @@ final class SimulatedClient {
                 : Args.of("INCRBY", key, Long.toString(operation.value.asList().getLast().asLong()));
         operation.sent = true;
         operation.sentMillis = nowMillis;
-        if (isNumbered(operation) && operation.unsure) {
+        if (hasSession(operation) && operation.unsure) {
             resume(operation, replica, nowMillis);
             return;
         }
-        if (isNumbered(operation) && sender == 0) {
+        if (hasSession(operation) && sender == 0) {
             open(operation, replica, nowMillis);
             return;
         }
-        number += isNumbered(operation) ? 1 : 0;
+        number += hasSession(operation) ? 1 : 0;
         replica.group().submit(new Asked(operation, args, replica.group().loop(), nowMillis), args);
     }
 
-    private boolean isNumbered(Operation operation) {
+    private boolean hasSession(Operation operation) {
         return unknown.isResumed() && operation.f.equals("add");
     }
 
@@ -257,11 +257,11 @@ final class SimulatedClient {
         }
     }
 
-    private void heardNothing(Operation operation, long nowMillis) {
+    private void onUnknown(Operation operation, long nowMillis) {
         if (open != operation) {
             return;
         }
-        if (isNumbered(operation)) {
+        if (hasSession(operation)) {
             operation.unsure = true;
             elsewhere(operation, nowMillis);
         } else if (unknown == Unknown.SENT_AGAIN || operation.f.equals("read")) {
@@ -291,7 +291,7 @@ final class SimulatedClient {
 
         @Override
         public long sessionId() {
-            return spec().name().equals("incrby") && isNumbered(operation) ? sender : 0;
+            return spec().name().equals("incrby") && hasSession(operation) ? sender : 0;
         }
 
         @Override
@@ -326,7 +326,7 @@ final class SimulatedClient {
         @Override
         public void outcomeUnknown(String reason) {
             if (isAwaited()) {
-                heardNothing(operation, nowMillis + RETRY_MILLIS);
+                onUnknown(operation, nowMillis + RETRY_MILLIS);
             }
         }
     }

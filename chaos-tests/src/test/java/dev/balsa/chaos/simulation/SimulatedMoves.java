@@ -97,7 +97,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
             operate();
         }
         if (nowMillis() % LOOK_MILLIS == 0) {
-            look();
+            poll();
         }
         sending = false;
         sources.values().forEach(source -> sending |= source.millisecond());
@@ -112,13 +112,13 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
             String slots = Math.max(0, slot - random.nextInt(3)) + "-"
                     + Math.min(Slots.COUNT - 1, slot + random.nextInt(3));
             map.groups().stream().filter(row -> row.id() != any)
-                    .forEach(row -> tell(row.id(), words("BALSA", "SLOTS", "ORDER", "", any, slots)));
+                    .forEach(row -> sendAsync(row.id(), words("BALSA", "SLOTS", "ORDER", "", any, slots)));
         } else if (random.nextInt(400) == 0) {
-            tell(any, words("BALSA", "SLOTS", "CANCEL"));
+            sendAsync(any, words("BALSA", "SLOTS", "CANCEL"));
         } else if (random.nextInt(3) == 0) {
             for (int id = 0; id < groups.size(); id++) {
                 if (leader(id).group().state().slots().holds(LargeWrites.SLOT)) {
-                    tell(id, writes.next());
+                    sendAsync(id, writes.next());
                 }
             }
         }
@@ -128,18 +128,19 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return Slots.slot(key.getBytes(StandardCharsets.US_ASCII), 0, key.length());
     }
 
-    private void look() {
+    private void poll() {
         for (int id = 0; id < groups.size(); id++) {
             int group = id;
             for (SimulatedReplica replica : groups.get(id).replicas()) {
                 if (replica.isUp()) {
-                    sources.computeIfAbsent(replica, _ -> new SimulatedSource(group, replica, this)).look();
+                    sources.computeIfAbsent(replica, _ -> new SimulatedSource(group, replica, this)).poll();
                 }
             }
             if (random.nextInt(50) == 0) {
                 // A target gives up what has stopped coming; it may be wrong about that.
                 leader(id).group().state().slots().open()
-                        .forEach((source, attempt) -> tell(group, words("BALSA", "SLOTS", "REFUSE", source, attempt)));
+                        .forEach((source, attempt) -> sendAsync(group,
+                                words("BALSA", "SLOTS", "REFUSE", source, attempt)));
             }
         }
     }
@@ -147,7 +148,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
     @Override
     public boolean goOn() {
         return sending || !messages.isEmpty()
-                || IntStream.range(0, groups.size()).anyMatch(id -> leader(id).group().state().slots().isMoving());
+                || IntStream.range(0, groups.size()).anyMatch(id -> leader(id).group().state().slots().isMigrating());
     }
 
     /** One that believes that it leads, else any. */
@@ -158,7 +159,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return among.get(random.nextInt(among.size()));
     }
 
-    private void tell(int group, List<byte[]> words) {
+    private void sendAsync(int group, List<byte[]> words) {
         var _ = submit(leader(group), words);
     }
 

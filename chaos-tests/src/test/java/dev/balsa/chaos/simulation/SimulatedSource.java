@@ -41,9 +41,9 @@ final class SimulatedSource implements SlotSource {
     }
 
     /** Has the sender begin, if this replica believes that it leads and has something to send. */
-    void look() {
+    void poll() {
         var slots = replica.group().state().slots();
-        if (running == null && leadership().isLeader() && (slots.outgoing() != null || !slots.orders().isEmpty())) {
+        if (running == null && leadership().isLeader() && (slots.outgoing() != null || !slots.requests().isEmpty())) {
             running = new Fiber(() -> {
                 try {
                     sender.run();

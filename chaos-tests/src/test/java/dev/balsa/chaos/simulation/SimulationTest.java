@@ -116,7 +116,7 @@ class SimulationTest {
 
     /** Clients whose writes are numbered are never left without an answer, and none is done twice. */
     @Test
-    void numbered_writes_have_an_outcome_whatever_happens_to_their_leader() {
+    void session_writes_have_an_outcome_whatever_happens_to_their_leader() {
         for (long seed = FIRST; seed < FIRST + (ONLY == null ? SEEDS : 1); seed++) {
             History history = Simulation.run(seed, directory, background, Unknown.RESUMED);
             Verdict verdict = judge(history);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A front for plain clients that owns no data: every command goes to the node that leads its slot. Thread-safe. */
+/** A frontend for plain clients that owns no data: every command goes to the node that leads its slot. Thread-safe. */
 public final class Proxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Proxy.class);
     private static final int RETRY_MILLIS = 200;

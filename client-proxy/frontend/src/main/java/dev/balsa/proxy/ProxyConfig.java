@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a proxy is configured to. Immutable but for the front's settings.
+ * What a proxy is configured to. Immutable but for the frontend's settings.
  *
  * @param seeds cluster addresses {@code host:port} of nodes to ask first; at least one
  * @param bind addresses to listen on

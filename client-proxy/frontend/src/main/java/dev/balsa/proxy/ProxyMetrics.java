@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a proxy says to Prometheus and to probes of itself; of its clients the front tells. Thread-safe. */
+/** What a proxy says to Prometheus and to probes of itself; of its clients the frontend tells. Thread-safe. */
 final class ProxyMetrics implements MetricsSource {
     private static final int ANSWER_MILLIS = 1_000;
 

@@ -155,7 +155,7 @@ class ProxyTest extends ScriptedNodes {
     }
 
     @Test
-    void figures_for_prometheus_are_those_that_dashboards_ask_for() throws Exception {
+    void metrics_for_prometheus_are_those_that_dashboards_ask_for() throws Exception {
         Topology topology = new Topology(List.of(nodes.getFirst().address()), UpstreamSettings.DEFAULT, loops.next());
         topology.refresh().get(20, TimeUnit.SECONDS);
         MetricsText text = new MetricsText();

@@ -154,7 +154,7 @@ class ProxyTlsTest {
     }
 
     @Test
-    void tls_is_turned_on_and_off_and_the_nodes_hear_nothing_of_it() throws IOException {
+    void tls_is_turned_on_and_off_and_the_nodes_notice_nothing_of_it() throws IOException {
         assertThat(set("tls-port " + tlsPort))
                 .isEqualTo("-ERR CONFIG SET failed (possibly related to argument 'tls-port')" + REFUSED);
         assertThat(value("tls-port")).isEqualTo("0");

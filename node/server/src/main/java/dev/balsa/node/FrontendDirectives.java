@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which directives the front acts on: their values at the start, and what CONFIG SET makes of them. Stateless. */
+/** Which directives the frontend acts on: their values at the start, and what CONFIG SET makes of them. Stateless. */
 final class FrontendDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(FrontendDirectives.class);
 

@@ -33,7 +33,8 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(
                     resideInAnyPackage("java..", "org.jspecify.annotations", "dev.balsa.node.engine..")
                             .or(equivalentTo(RedisDouble.class)).or(equivalentTo(Slots.class)))
-            .because("it is useful without a network; how a double is written and which slot a key has must be the same everywhere");
+            .because("it is useful without a network;"
+                    + " how a double is written and which slot a key has must be the same everywhere");
 
     @ArchTest
     static final ArchRule lua_knows_only_the_jdk = classes()
@@ -118,15 +119,17 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_cluster_module_has_no_thread_and_no_clock = noClasses()
             .that().resideInAnyPackage("..node.cluster..", "..node.controller..", "..node.reshard..")
-            .should().dependOnClassesThat().haveNameMatching("java\\.lang\\.Thread.*|.*Executors?|io\\.netty\\..*")
+            .should().dependOnClassesThat().haveNameMatching("java\\.lang\\.Thread\\$.*|.*Executors?|io\\.netty\\..*")
             .orShould().accessTargetWhere(target(nameMatching("currentTimeMillis|nanoTime|orTimeout|.*Async")))
+            .orShould().accessTargetWhere(target(owner(equivalentTo(Thread.class)))
+                    .and(not(target(nameMatching("currentThread|interrupt")))))
             .because("controllers get both from a Scheduler, so that they run in the simulation");
 
     @ArchTest
     static final ArchRule the_command_line_computes_no_cluster_state = noClasses()
             .that().resideInAPackage("..node.cli..")
             .should().accessTargetWhere(target(owner(equivalentTo(ClusterSpec.class)))
-                    .and(target(nameMatching("<init>|with.*|found|bootstrapped|givenUp"))))
+                    .and(target(nameMatching("<init>|with.*|bootstrap|bootstrapped|givenUp"))))
             .orShould().accessTargetWhere(target(nameMatching("SET_SPEC|SET_MAP")))
             .because("it requests a SpecChange or a MapChange");
 }

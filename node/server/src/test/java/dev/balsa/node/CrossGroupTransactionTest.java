@@ -79,7 +79,7 @@ class CrossGroupTransactionTest {
         }
     }
 
-    private String lend(int id) throws IOException {
+    private String prepare(int id) throws IOException {
         return frontend.call("BALSA GROUP 0 BALSA LEND " + id + " 1 1000 " + timeoutMillis + " VALUES 0 " + lent);
     }
 
@@ -88,9 +88,9 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void nobody_sees_a_key_that_is_lent_until_it_is_back() throws IOException {
+    void nobody_sees_a_key_that_is_locked_until_it_is_back() throws IOException {
         timeoutMillis = 60_000;
-        assertThat(lend(1)).startsWith("*4");
+        assertThat(prepare(1)).startsWith("*4");
         client.send("GET", lent);
         try (RawClient other = client(node.port())) {
             assertThat(other.call("GET " + own)).isEqualTo("$1 2");
@@ -103,17 +103,17 @@ class CrossGroupTransactionTest {
     }
 
     @Test
-    void what_was_lent_and_never_used_comes_back() throws IOException {
-        assertThat(lend(1)).startsWith("*4");
+    void what_was_locked_and_never_used_comes_back() throws IOException {
+        assertThat(prepare(1)).startsWith("*4");
         frontend.close();
         // Its group asks, and the other one says that it will never run.
         assertThat(value()).isEqualTo("$1 1");
         frontend = client(clusterPort);
-        assertThat(settle(1)).startsWith("-VOID");
+        assertThat(commit(1)).startsWith("-VOID");
         assertThat(client.call("GET " + own)).isEqualTo("$1 2");
     }
 
-    private String settle(int id) throws IOException {
+    private String commit(int id) throws IOException {
         String command = " MSET " + lent + " 7 " + own + " 7";
         return frontend.call("BALSA GROUP 1 BALSA SETTLE " + id + " " + LATER + " 2 1 0 1000 - 0 " + lent + command);
     }
@@ -121,22 +121,22 @@ class CrossGroupTransactionTest {
     @Test
     void what_was_settled_takes_effect_though_nobody_returns_it() throws IOException {
         timeoutMillis = 60_000;
-        assertThat(lend(1)).startsWith("*4");
-        assertThat(settle(1)).startsWith("*2 +OK");
+        assertThat(prepare(1)).startsWith("*4");
+        assertThat(commit(1)).startsWith("*2 +OK");
         frontend.close();
         assertThat(client.call("MGET " + lent + " " + own)).isEqualTo("*2 $1 7 $1 7");
         frontend = client(clusterPort);
     }
 
     @Test
-    void what_has_become_of_a_command_is_known_until_its_frontend_has_heard_it() throws IOException {
+    void what_has_become_of_a_command_is_known_until_its_frontend_has_received_it() throws IOException {
         timeoutMillis = 60_000;
-        assertThat(lend(1)).startsWith("*4");
-        assertThat(settle(1)).startsWith("*2 +OK");
+        assertThat(prepare(1)).startsWith("*4");
+        assertThat(commit(1)).startsWith("*2 +OK");
         assertThat(frontend.call("BALSA GROUP 1 BALSA OUTCOME 1")).startsWith("*2 +OK");
         assertThat(value()).isEqualTo("$1 7");
         await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA OUTCOME 1").equals("*2 +OK *0"));
-        assertThat(settle(1)).startsWith("-VOID");
+        assertThat(commit(1)).startsWith("-VOID");
         assertThat(frontend.call("BALSA GROUP 1 BALSA SETTLED 1")).startsWith(":");
         assertThat(frontend.call("BALSA GROUP 1 BALSA OUTCOME 1")).isEqualTo("*-1");
     }
@@ -145,8 +145,8 @@ class CrossGroupTransactionTest {
     void a_watched_key_that_was_changed_and_is_not_back_yet_ends_a_transaction() throws IOException {
         timeoutMillis = 60_000;
         assertThat(client.call("WATCH " + lent)).isEqualTo("+OK");
-        assertThat(lend(1)).startsWith("*4");
-        assertThat(settle(1)).startsWith("*2 +OK");
+        assertThat(prepare(1)).startsWith("*4");
+        assertThat(commit(1)).startsWith("*2 +OK");
         assertThat(transaction("SET {b}other 1")).isEqualTo("*-1");
     }
 
@@ -193,7 +193,7 @@ class CrossGroupTransactionTest {
     void what_could_be_split_is_one_command_if_that_is_wanted() throws IOException {
         assertThat(client.call("CONFIG SET several-groups atomic")).isEqualTo("+OK");
         timeoutMillis = 60_000;
-        assertThat(lend(1)).startsWith("*4");
+        assertThat(prepare(1)).startsWith("*4");
         client.send("DEL", own, lent);
         try (RawClient other = client(node.port())) {
             await().atMost(TIMEOUT).until(() -> other.call("CLIENT LIST").contains("cmd=del"));

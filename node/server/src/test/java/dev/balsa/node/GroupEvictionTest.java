@@ -17,7 +17,7 @@ class GroupEvictionTest {
     private static final int PIPELINE = 50;
 
     @Test
-    void a_group_without_keys_to_evict_gets_its_room_from_the_others(@TempDir Path directory) throws Exception {
+    void a_group_without_keys_to_evict_gets_its_space_from_the_others(@TempDir Path directory) throws Exception {
         LocalNode node = LocalNode.start(directory, "--groups", "3", "--maxmemory", "4mb",
                 "--maxmemory-policy", "allkeys-lru");
         try (RawClient client = RawClient.connect(node.port())) {

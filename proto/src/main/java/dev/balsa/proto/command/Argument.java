@@ -25,7 +25,6 @@ public record Argument(
         boolean multiple,
         boolean multipleToken,
         List<Argument> arguments) {
-
     public Argument {
         arguments = List.copyOf(arguments);
     }

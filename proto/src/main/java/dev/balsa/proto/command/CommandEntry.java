@@ -3,7 +3,7 @@ package dev.balsa.proto.command;
 import dev.balsa.proto.internal.InternalCommand;
 
 /**
- * A command, and who serves it: what a front asks for each request is found out once. Immutable.
+ * A command, and who serves it: what a frontend asks for each request is found out once. Immutable.
  *
  * @param index dense, for tables of counters
  * @param singleKeyAt index of the only key, if the command has exactly one at a fixed place; otherwise 0
@@ -13,19 +13,19 @@ import dev.balsa.proto.internal.InternalCommand;
 public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKeyAt, boolean debug, boolean runsScript) {
     /** Who serves a command. */
     public enum Kind {
-        /** The front itself. */
+        /** The frontend itself. */
         SESSION,
-        /** The front, which has the cluster agree on it. */
+        /** The frontend, which has the cluster agree on it. */
         USERS,
-        /** The front, which queues commands and sends them to their group as one. */
+        /** The frontend, which queues commands and sends them to their group as one. */
         TRANSACTION,
-        /** The front, which knows who listens to channels. */
+        /** The frontend, which knows who listens to channels. */
         PUBSUB,
         /** The group of its keys. */
         KEYED,
         /** The group of its keys, or, if they belong to several groups, each its part. */
         SPLIT,
-        /** Every group; the front merges. */
+        /** Every group; the frontend merges. */
         ALL_GROUPS,
         /** Any group: all would answer the same. */
         ANY_GROUP,

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that a front knows. Immutable. */
+/** The commands that a frontend knows. Immutable. */
 public final class CommandIndex {
     private final SpecTable table;
     private final List<CommandEntry> entries = new ArrayList<>();

@@ -31,7 +31,6 @@ public record CommandSpec(
         List<CommandSpec> subcommands,
         Doc doc,
         List<String> tips) {
-
     public CommandSpec {
         keySpecs = List.copyOf(keySpecs);
         categories = List.copyOf(categories);

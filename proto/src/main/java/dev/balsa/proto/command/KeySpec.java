@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param notes for people; mostly empty
  */
 public record KeySpec(String flags, @Nullable String keyword, int begin, Find find, String notes) {
-
     /** Key positions without notes. */
     public KeySpec(String flags, @Nullable String keyword, int begin, Find find) {
         this(flags, keyword, begin, find, "");
@@ -31,9 +30,7 @@ public record KeySpec(String flags, @Nullable String keyword, int begin, Find fi
      */
     public record Range(int last, int step, int limit) implements Find {}
 
-    /**
-     * A count stands at {@code countAt}, the keys from {@code firstAt} on, both relative to the beginning.
-     */
+    /** A count stands at {@code countAt}, the keys from {@code firstAt} on, both relative to the beginning. */
     public record Count(int countAt, int firstAt, int step) implements Find {}
 
     /** Keys that cannot be told from the arguments' positions, e.g. those that SORT's BY and GET lead to. */

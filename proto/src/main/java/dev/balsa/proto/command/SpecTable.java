@@ -101,9 +101,7 @@ public final class SpecTable {
         return -1;
     }
 
-    /**
-     * The subcommand of {@code container} that argument 1 names, any case; null if there is none, or no argument 1.
-     */
+    /** The subcommand of {@code container} that argument 1 names, any case; null if there is none, or no argument 1. */
     public static @Nullable CommandSpec sub(CommandSpec container, Args args) {
         List<CommandSpec> subs = container.subcommands();
         if (args.count() < 2) {

@@ -21,7 +21,7 @@ public enum ErrorCode {
     UNSUPPORTED("ERR unknown subcommand"),
     TRY_AGAIN("TRYAGAIN");
 
-    private static final Pattern SLOT_MOVING = Pattern.compile(slotMoving("([0-9]{1,5})"));
+    private static final Pattern SLOT_MOVING = Pattern.compile(slotMigrating("([0-9]{1,5})"));
 
     private final String prefix;
 
@@ -43,12 +43,12 @@ public enum ErrorCode {
     }
 
     /** Returns the error for a request whose slot the group does not own. Proxies parse the whole sentence. */
-    public static String slotMoving(Object slot) {
+    public static String slotMigrating(Object slot) {
         return "TRYAGAIN slot " + slot + " is moving to another group";
     }
 
-    /** Returns the slot that {@link #slotMoving} names, or -1 for any other error. */
-    public static int movingSlot(String line) {
+    /** Returns the slot that {@link #slotMigrating} names, or -1 for any other error. */
+    public static int migratingSlot(String line) {
         Matcher matcher = SLOT_MOVING.matcher(line);
         return matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
     }

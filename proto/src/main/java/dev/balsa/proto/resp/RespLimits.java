@@ -17,7 +17,6 @@ public record RespLimits(
         int requestMaxBytes,
         int unauthenticatedArgumentsMax,
         int unauthenticatedBulkMaxBytes) {
-
     private static final int LONGEST = Integer.MAX_VALUE - 64;
 
     /** Redis' own defaults. */

@@ -11,7 +11,6 @@ import java.util.Locale;
  * as far as nobody writes into a {@link Bulk}'s bytes.
  */
 public sealed interface RespReply {
-
     /** {@code +text} */
     record Simple(String text) implements RespReply {
         @Override

@@ -115,8 +115,8 @@ class InternalMessagesTest {
         assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::line)).containsExactly("NOLOAN", "TOOLARGE", "VOID",
                 "LOST", "LOST the reply", "UNKNOWN The command may or may not take effect", "ERR unknown subcommand",
                 "TRYAGAIN");
-        assertThat(ErrorCode.movingSlot("TRYAGAIN slot 12 is moving to another group")).isEqualTo(12);
-        assertThat(ErrorCode.slotMoving(12)).isEqualTo("TRYAGAIN slot 12 is moving to another group");
-        assertThat(ErrorCode.movingSlot("TRYAGAIN later")).isEqualTo(-1);
+        assertThat(ErrorCode.migratingSlot("TRYAGAIN slot 12 is moving to another group")).isEqualTo(12);
+        assertThat(ErrorCode.slotMigrating(12)).isEqualTo("TRYAGAIN slot 12 is moving to another group");
+        assertThat(ErrorCode.migratingSlot("TRYAGAIN later")).isEqualTo(-1);
     }
 }

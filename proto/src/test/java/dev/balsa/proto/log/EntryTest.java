@@ -124,7 +124,7 @@ final class EntryTest {
     }
 
     @Test
-    void commands_keep_the_numbers_that_their_senders_gave_them() {
+    void commands_keep_the_numbers_that_their_sessions_gave_them() {
         long[][] numbers = {{0, 0}, {0, 0}, {7, 5}, {7, 6}, {7, 8}, {-3, 9}, {-3, 10}, {0, 0}, {7, 9}, {0, 0}, {0, 0}};
         writer.reset();
         for (long[] one : numbers) {

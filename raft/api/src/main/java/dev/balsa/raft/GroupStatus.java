@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a replica stands.
  *
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be founded or
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be bootstrapped or
  *     added) or {@code error}
  * @param firstIndex of the log that is kept
  * @param appliedIndex last entry that was handed to the state machine, or that there was nothing to hand over of
@@ -27,7 +27,6 @@ public record GroupStatus(
         long logBytes,
         List<Follower> followers,
         @Nullable String problem) {
-
     /** @param lag entries behind the leader's last */
     public record Follower(String peer, long matchIndex, long lag, boolean alive) {
         /** Entries that may be on their way to a member that is up to date. */

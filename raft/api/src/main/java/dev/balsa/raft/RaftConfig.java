@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
  *
  * @param directory of this group alone: log, metadata, snapshots
  * @param self this replica's Raft address {@code host:port}; it may change from one start to the next
- * @param initialPeers members when the group is founded; ignored once this replica is a member. Without {@code self} in
+ * @param initialPeers members when the group is bootstrapped; ignored once this replica is a member. Without {@code
+ * self} in
  *     it the replica founds nothing and waits to be added
  * @param times hears how long the steps of the group take
  */
@@ -22,13 +23,13 @@ public record RaftConfig(
         Log log,
         RaftLimits limits,
         StepTimes times) {
-
     public RaftConfig {
         initialPeers = List.copyOf(initialPeers);
     }
 
     /** Nobody hears how long its steps take. */
-    public RaftConfig(String group, Path directory, String self, List<String> initialPeers, Elections elections, Log log,
+    public RaftConfig(String group, Path directory, String self, List<String> initialPeers, Elections elections,
+            Log log,
             RaftLimits limits) {
         this(group, directory, self, initialPeers, elections, log, limits, StepTimes.NONE);
     }

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a proposal or a read barrier did not succeed. Only {@link OutcomeUnknown} may still take effect. */
 public sealed interface RaftFailure {
-
     /**
      * Not appended, will never be applied: this replica does not lead. {@code leader} is the Raft address of the one
      * that does, if known.

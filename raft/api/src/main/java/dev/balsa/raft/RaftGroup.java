@@ -75,7 +75,7 @@ public interface RaftGroup extends AutoCloseable {
     }
 
     /**
-     * On the leader: adds or removes one member if others are wished. Completes when that is done, or there is nothing
+     * On the leader: adds or removes one member if others are desired. Completes when that is done, or there is nothing
      * to do; fails if it cannot be done now.
      */
     default CompletableFuture<Void> changeMembers() {

@@ -19,7 +19,6 @@ public record RaftLimits(
         int readsInFlightMax,
         long snapshotBytesPerSecondMax,
         int snapshotCloseMaxMillis) {
-
     public static final RaftLimits DEFAULTS =
             new RaftLimits(4_096, 64L << 20, 30_000, 5_000, 4_096, 256L << 20, 30_000);
 

@@ -7,7 +7,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * How a front shows a node that it belongs to the cluster: it logs in under a name that no user can have, with
+ * How a frontend shows a node that it belongs to the cluster: it logs in under a name that no user can have, with
  * something that only follows from the cluster's secret. Pure functions.
  */
 public final class LinkSecret {

@@ -8,7 +8,7 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 
-/** Commands about the connection itself, answered by the front. Stateless; runs on the connection's loop. */
+/** Commands about the connection itself, answered by the frontend. Stateless; runs on the connection's loop. */
 public final class SessionCommands {
     static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
     static final String SYNTAX_ERROR = "ERR syntax error";

@@ -25,7 +25,6 @@ import java.util.Set;
 
 /** What a connection listens to, and its commands about channels. Owned by the connection's loop. */
 public final class Subscriptions implements Subscriber {
-
     private final Client client;
     private final Requests requests;
     private final Channels channels;
@@ -242,7 +241,7 @@ public final class Subscriptions implements Subscriber {
     }
 
     private boolean publish(ChannelKind kind, CommandEntry entry, Args args) {
-        // Who hears of a change must find it; a front has waited already, for the client whose message it is.
+        // Who hears of a change must find it; a frontend has waited already, for the client whose message it is.
         boolean waits = !client.session().isFrontend() && !client.outbox().onlyMessagesAwaited();
         if (waits && !requests.isWithin()) {
             return false;

@@ -1,4 +1,4 @@
-/** Commands that a front answers itself: about the connection, users, channels, and copies that clients keep. */
+/** Commands that a frontend answers itself: about the connection, users, channels, and copies that clients keep. */
 @NullMarked
 package dev.balsa.proxy.command;
 

@@ -333,8 +333,8 @@ final class Answers implements Outbox {
             // XREAD comes back with ids in the place of $.
             waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
         }
-        if (why instanceof Refusal.Moving moving && client.session().isFrontend() && !client.closed()) {
-            // Other clients of that front must not wait with this one.
+        if (why instanceof Refusal.Migrating moving && client.session().isFrontend() && !client.closed()) {
+            // Other clients of that frontend must not wait with this one.
             router.fail(pending, moving.errorLine());
             return;
         }
@@ -350,7 +350,7 @@ final class Answers implements Outbox {
     public void unknown(Pending pending, String reason) {
         waitedFor(pending, false);
         if (client.session().isFrontend() && !client.closed() && !pending.hasBegun()) {
-            // Behind a front are many clients: it closes the connection of the one whose command it was.
+            // Behind a frontend are many clients: it closes the connection of the one whose command it was.
             router.fail(pending, ErrorCode.OUTCOME_UNKNOWN.line());
             return;
         }

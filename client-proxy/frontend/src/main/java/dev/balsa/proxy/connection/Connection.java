@@ -162,7 +162,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return bookedBytes;
     }
 
-    /** Not with CLIENT NO-EVICT, and not if it is a front, whose connection is not its alone. */
+    /** Not with CLIENT NO-EVICT, and not if it is a frontend, whose connection is not its alone. */
     @Override
     public boolean mayBeEvicted() {
         return !evicted && !session.noEvict() && !session.isFrontend();

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * How a connection ends when its process is about to, and leads nothing any more. Stateless; on the connection's loop.
  */
 final class ProcessEnd {
-    /** So long a front has sent nothing that has heard who leads now. */
+    /** So long a frontend has sent nothing that has heard who leads now. */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final Set<String> NEVER_ANSWERED = Set.of("shutdown", "psync", "sync");
 

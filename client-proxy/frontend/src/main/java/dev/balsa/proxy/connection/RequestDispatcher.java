@@ -165,7 +165,7 @@ final class RequestDispatcher implements Requests {
         return done;
     }
 
-    /** What the front carries out itself. */
+    /** What the frontend carries out itself. */
     private boolean here(CommandEntry entry, Args args) {
         long from = loop.commandBegins();
         boolean done = switch (entry.kind()) {
@@ -182,7 +182,7 @@ final class RequestDispatcher implements Requests {
     private boolean byGroup(CommandEntry entry, Args args) {
         int group = router.groupOf(entry, args);
         if (session.isFrontend() && session.mode() == Mode.CLUSTER && router.hasMoved(group)) {
-            answerError(entry, new Refusal.Moving(router.slot()).errorLine());
+            answerError(entry, new Refusal.Migrating(router.slot()).errorLine());
             return true;
         }
         if (group < 0) {
@@ -409,7 +409,7 @@ final class RequestDispatcher implements Requests {
             return true;
         }
         if (!numbers.isFor(group)) {
-            answerError(entry, new Refusal.Moving(Math.max(0, slot)).errorLine());
+            answerError(entry, new Refusal.Migrating(Math.max(0, slot)).errorLine());
             return true;
         }
         boolean waits = entry.spec().mayWait(args);

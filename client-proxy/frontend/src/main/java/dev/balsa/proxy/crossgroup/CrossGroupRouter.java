@@ -132,7 +132,7 @@ public final class CrossGroupRouter {
         unsupportedNanos = System.nanoTime();
         CommandEntry.Kind kind = command.entry().kind();
         if (kind == CommandEntry.Kind.SPLIT || kind == CommandEntry.Kind.ALL_GROUPS) {
-            pending.notExecuted(new Request.Refusal.Moving(0), command.args());
+            pending.notExecuted(new Request.Refusal.Migrating(0), command.args());
         } else {
             router.fail(pending, crossSlot(command.entry(), command.args()));
         }

@@ -71,7 +71,7 @@ final class CrossGroupStreamRead extends GroupByGroup {
             }
             if (run.to() - run.from() == layout.streams()) {
                 // One group has all: it goes the usual way, with ids that mean the same to the next leader.
-                whole.notExecuted(new Refusal.Moving(Slots.slot(args, run.from())),
+                whole.notExecuted(new Refusal.Migrating(Slots.slot(args, run.from())),
                         RequestBytes.request(part(run, found)));
             } else if (found) {
                 findIds();

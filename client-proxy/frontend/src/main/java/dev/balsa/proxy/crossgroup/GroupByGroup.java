@@ -94,7 +94,7 @@ abstract class GroupByGroup {
 
     private void notDone(Refusal why) {
         movingUntilNanos = movingUntilNanos == 0 ? router.deadlineNanos() : movingUntilNanos;
-        if (why instanceof Refusal.Moving && System.nanoTime() - movingUntilNanos < 0) {
+        if (why instanceof Refusal.Migrating && System.nanoTime() - movingUntilNanos < 0) {
             var _ = whole.loop().schedule(this::start, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             router.giveUp(whole, why);

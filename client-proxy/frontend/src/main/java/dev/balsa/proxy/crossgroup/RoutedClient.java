@@ -67,7 +67,7 @@ record RoutedClient(Router router, EventLoopClock clock, int database, int proto
 
         @Override
         public void refused(Pending step, Refusal why, Args args) {
-            boolean again = !(why instanceof Refusal.Unavailable) && !(why instanceof Refusal.Moving);
+            boolean again = !(why instanceof Refusal.Unavailable) && !(why instanceof Refusal.Migrating);
             long delay = again ? router.delayMillis(step, why) : -1;
             step.keepRefused(why, args);
             if (delay < 0) {

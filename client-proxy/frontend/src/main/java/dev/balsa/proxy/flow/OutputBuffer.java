@@ -161,7 +161,7 @@ public final class OutputBuffer {
         long hard = limit != null ? limit.hardBytes() : settings.outputHardLimitBytes();
         long soft = limit != null ? limit.softBytes() : settings.outputSoftLimitBytes();
         int softSeconds = limit != null ? limit.softSeconds() : settings.outputSoftSeconds();
-        // All listeners behind a front would lose messages unawares; the memory for replies bounds its link.
+        // All listeners behind a frontend would lose messages unawares; the memory for replies bounds its link.
         if (hard == 0 && soft == 0 || limit != null && session.isFrontend()) {
             return false;
         }

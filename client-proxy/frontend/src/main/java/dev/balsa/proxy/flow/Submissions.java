@@ -195,19 +195,19 @@ public final class Submissions implements Split.Owner {
     private boolean retry(Pending pending, long place) {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
-        boolean mayBeWide = why instanceof Refusal.Moving && pending.entry().singleKeyAt() == 0;
+        boolean mayBeWide = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() == 0;
         if (!late && (mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
         // Whatever has overtaken it in its group had other keys: its slot refuses all.
-        boolean alone = why instanceof Refusal.Moving && pending.entry().singleKeyAt() > 0;
+        boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
         boolean overtaken = !alone && ring.isOvertaken(place, pending);
         Args args = pending.resubmit();
         refused--;
         if (late || overtaken) {
             order.submitted(pending);
             router.giveUp(pending, overtaken ? Rejections.OVERTAKEN : why);
-        } else if (why instanceof Refusal.Moving moving) {
+        } else if (why instanceof Refusal.Migrating moving) {
             resubmit(pending, args, moving);
         } else {
             submit(pending, args);
@@ -216,7 +216,7 @@ public final class Submissions implements Split.Owner {
     }
 
     /** Slots have moved: its keys may belong to another group, or to several. */
-    private void resubmit(Pending pending, Args args, Refusal.Moving why) {
+    private void resubmit(Pending pending, Args args, Refusal.Migrating why) {
         int group = router.reroute(pending, args, why);
         if (group >= 0) {
             submit(pending, args);

@@ -76,7 +76,7 @@ public final class ClientRegistry {
     }
 
     /**
-     * The process is about to end: connections close between two replies, those of other fronts when they send no
+     * The process is about to end: connections close between two replies, those of other frontends when they send no
      * more requests. To be called again until {@link #count} is 0.
      */
     public void takeLeave() {

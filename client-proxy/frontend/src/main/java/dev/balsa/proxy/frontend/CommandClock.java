@@ -4,7 +4,7 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 
 /**
- * Hears how long the commands took that the front carries out itself: no group and no administration tells of them.
+ * Hears how long the commands took that the frontend carries out itself: no group and no administration tells of them.
  * Thread-safe; must be cheap.
  */
 @FunctionalInterface

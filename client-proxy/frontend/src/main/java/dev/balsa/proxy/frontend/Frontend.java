@@ -52,9 +52,7 @@ public final class Frontend {
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
 
-    /**
-     * @param admin serves commands that have neither keys nor to do with the session
-     */
+    /** @param admin serves commands that have neither keys nor to do with the session */
     public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin) {
         this.settings = settings;
         this.clientMemory = new ClientMemory(settings);

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** What a front has counted, for INFO. Thread-safe: sums of the loops' own counters. */
+/** What a frontend has counted, for INFO. Thread-safe: sums of the loops' own counters. */
 public final class FrontendStats {
     /** Codes of errors that are counted apart; a client can make up no more. */
     private static final int ERROR_CODES_MAX = 128;

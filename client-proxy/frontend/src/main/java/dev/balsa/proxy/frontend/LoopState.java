@@ -89,7 +89,7 @@ public final class LoopState {
         return args;
     }
 
-    /** For one reply of the front's own. */
+    /** For one reply of the frontend's own. */
     public RespWriter writer(int protocol) {
         if (writer.array().length > WRITER_KEPT_BYTES) {
             writer = new RespWriter(1024);

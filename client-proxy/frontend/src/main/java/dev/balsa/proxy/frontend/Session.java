@@ -201,7 +201,7 @@ public final class Session {
         libName = value;
     }
 
-    /** Whether the client is a front, which tells the outcomes of its clients' commands apart. */
+    /** Whether the client is a frontend, which tells the outcomes of its clients' commands apart. */
     public boolean isFrontend() {
         return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A row in a table of figures: what INFO and Prometheus call it, and where it is read. Some have only one of both
  * names. A value that is null is left out. Immutable.
  *
- * @param <S> what it is read from: a front, a node, a group
+ * @param <S> what it is read from: a frontend, a node, a group
  */
 public final class Metric<S> {
     private final InfoName<S> name;

@@ -28,7 +28,7 @@ public final class GroupCall extends GroupRequests {
 
     @Override
     public void refused(Pending part, Request.Refusal refusal, Args args) {
-        if (refusal instanceof Request.Refusal.Moving) {
+        if (refusal instanceof Request.Refusal.Migrating) {
             part.reply(NO_ELEMENTS, 0, NO_ELEMENTS.length);
         } else {
             super.refused(part, refusal, args);

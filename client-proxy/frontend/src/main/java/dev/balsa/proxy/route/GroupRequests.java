@@ -78,7 +78,7 @@ public abstract class GroupRequests implements ReplySink {
             return;
         }
         part.keepRefused(refusal, args);
-        if (refusal instanceof Refusal.Moving) {
+        if (refusal instanceof Refusal.Migrating) {
             var _ = whole.loop()
                     .schedule(() -> router.submitPart(part.target(reroute(part), SlotMap.NONE), part.resubmit()),
                     delay, TimeUnit.MILLISECONDS);

@@ -14,7 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request between the front and a backend. Reused by its owner after it was answered.
+ * A request between the frontend and a backend. Reused by its owner after it was answered.
  *
  * <p>Owned by its event loop; the answering methods may be called from any thread and hand over to the loop.
  */

@@ -288,7 +288,7 @@ public final class Router {
                 }
                 moved(pending, leader, args);
             }
-            case Refusal.Busy _, Refusal.Moving _ -> {
+            case Refusal.Busy _, Refusal.Migrating _ -> {
                 return false;
             }
         }
@@ -322,7 +322,7 @@ public final class Router {
      * A group does not hold a slot that a request needs: finds out anew where it goes. As {@link #groupOf}; below 0 the
      * request is for several groups by now.
      */
-    public int reroute(Pending pending, Args args, Refusal.Moving why) {
+    public int reroute(Pending pending, Args args, Refusal.Migrating why) {
         CommandEntry entry = args.count() > 1 && args.is(0, InternalCommand.CONTAINER) ? commands().find(args)
                 : pending.entry();
         int group = entry == null ? KEYLESS : groupOf(entry, args);

@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /*
- * EVAL leaves its script with the group that ran it, and EVALSHA may come with keys of any group. So before a front
+ * EVAL leaves its script with the group that ran it, and EVALSHA may come with keys of any group. So before a frontend
  * sends a group its first EVALSHA of a script it asks:
  *
  *     BALSA SCRIPT sha      the group itself: it mostly has it

@@ -16,7 +16,7 @@ public interface Tracker {
     /**
      * Copies of these keys are no longer good.
      *
-     * @param origin of the changes, which another front needs to know for its own clients
+     * @param origin of the changes, which another frontend needs to know for its own clients
      */
     void invalid(List<byte[]> keys, long origin);
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Links of requests that may wait for other clients, and of those that are long: each has one of its own until it is
- * answered, because requests and replies go one after the other. So the node sees a client behind a front as it sees
+ * answered, because requests and replies go one after the other. So the node sees a client behind a frontend as it sees
  * any other: when the link is closed, the client is gone. Owned by the loop.
  */
 final class BlockingLinks {

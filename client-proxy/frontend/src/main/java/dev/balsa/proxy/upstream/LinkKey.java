@@ -18,7 +18,7 @@ record LinkKey(String address, int database, int protocol, Lane lane, int group)
         READS,
         /** One command that may wait for long; the link is its own meanwhile. */
         BLOCKING,
-        /** Steps that end a loan: they never stand behind a command that waits for it. */
+        /** Messages that end a transaction. They must not queue behind a command that waits for its locks. */
         LOANS,
         /** Administration on behalf of clients; may take long. */
         ADMIN,

@@ -92,7 +92,7 @@ final class LoopLinks {
         if (!request.spec().has(CommandFlag.NO_MULTI)) {
             return upstreams.resumeMillis() > 0 ? group : LinkKey.NO_GROUP;
         }
-        // On a link for all groups, the reply of a step could stand behind a command that waits for this very loan.
+        // On a shared link, the reply could queue behind a command that waits for this transaction's locks.
         String name = request.spec().name();
         boolean locks = InternalCommand.TXN_PREPARE.is(name) || CommitRequest.isOne(name);
         return !endsTransaction(request) && (locks || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
@@ -146,8 +146,11 @@ final class LoopLinks {
     CompletableFuture<byte[]> ask(String address, Args args, int protocol, Lane lane) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         Request call = new InternalRequest(CONTROL, loop, response -> {
-            boolean _ = response instanceof Response.Reply(byte[] bytes) ? answer.complete(bytes)
-                    : answer.completeExceptionally(new IOException(response.failure()));
+            switch (response) {
+                case Response.Reply(byte[] bytes) -> answer.complete(bytes);
+                case Response.Refused(Refusal why, _) -> answer.completeExceptionally(new IOException(why.toString()));
+                case Response.Unknown(String reason) -> answer.completeExceptionally(new IOException(reason));
+            }
         }).protocol(protocol);
         link(address, 0, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
         return answer;

@@ -433,8 +433,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** What an error reply of a node means for the request, or null: it is the client's answer. */
     private @Nullable Refusal refusal(int group, String line) {
-        int slot = ErrorCode.movingSlot(line);
-        Refusal moving = slot < 0 ? null : new Refusal.Moving(slot);
+        int slot = ErrorCode.migratingSlot(line);
+        Refusal moving = slot < 0 ? null : new Refusal.Migrating(slot);
         if (moving != null || line.startsWith("MOVED ")) {
             leaders.slotsDiffer(key.address());
         }

@@ -152,7 +152,7 @@ final class RequestQueue {
             throw new IllegalStateException("a request of " + entry.bytes + " bytes was decoded as " + length);
         }
         Args args = entry.envelopeWords > 0 ? RequestBytes.tail(givenBack, entry.envelopeWords) : givenBack;
-        // The bytes stay where they are until something is added; the front copies what it keeps.
+        // The bytes stay where they are until something is added; the frontend copies what it keeps.
         remove(entry);
         return args;
     }

@@ -28,7 +28,6 @@ public record UpstreamSettings(
         int pingTimeoutMillis,
         int idleMillis,
         int backoffMaxMillis) {
-
     /** What suits a cluster in one place. */
     public static final UpstreamSettings DEFAULT =
             new UpstreamSettings(() -> "", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500);

@@ -44,7 +44,7 @@ class LimitsTest {
     }
 
     @Test
-    void one_client_too_many_is_told_so() throws IOException {
+    void one_client_too_many_gets_an_error() throws IOException {
         cluster.settings.maxclients(2);
         int port = cluster.listen(Mode.PLAIN);
         try (RawClient first = new RawClient(port); RawClient second = new RawClient(port)) {

@@ -402,7 +402,7 @@ class RoutingTest {
     }
 
     @Test
-    void a_frontend_is_told_of_an_unknown_outcome_and_a_client_of_the_same_port_is_closed() throws IOException {
+    void a_frontend_is_notified_of_an_unknown_outcome_and_a_client_of_the_same_port_is_closed() throws IOException {
         group(1).refuse = (request, _) -> {
             request.outcomeUnknown("the leader is gone");
             return true;

@@ -38,7 +38,7 @@ class SlicedRepliesTest {
             asked.add("cancel");
         }
 
-        String heard() throws InterruptedException {
+        String received() throws InterruptedException {
             return String.valueOf(asked.poll(20, TimeUnit.SECONDS));
         }
 
@@ -89,12 +89,12 @@ class SlicedRepliesTest {
             client.send("PING");
             Begun first = begun();
             Begun second = begun();
-            assertThat(first.heard()).isEqualTo("next");
+            assertThat(first.received()).isEqualTo("next");
             assertThat(second.asked).isEmpty();
             first.last("$1\r\nb\r\n");
-            assertThat(second.heard()).isEqualTo("next");
+            assertThat(second.received()).isEqualTo("next");
             second.part("$1\r\n");
-            assertThat(second.heard()).isEqualTo("next");
+            assertThat(second.received()).isEqualTo("next");
             second.last("c\r\n");
             assertThat(client.replies(3)).containsExactly("*2 $1 a $1 b", "*2 $1 a $1 c", "+PONG");
         }
@@ -114,9 +114,9 @@ class SlicedRepliesTest {
             client.send("STRLEN", "k");
             Begun second = begun();
             refusal.get(20, TimeUnit.SECONDS).run();
-            assertThat(second.heard()).isEqualTo("next");
+            assertThat(second.received()).isEqualTo("next");
             second.part("$1\r\n");
-            assertThat(second.heard()).isEqualTo("next");
+            assertThat(second.received()).isEqualTo("next");
             second.last("c\r\n");
             assertThat(client.replies(2).getLast()).isEqualTo("*2 $1 a $1 c");
         }
@@ -134,7 +134,7 @@ class SlicedRepliesTest {
             monitor.send("STRLEN", "k");
             Begun other = begun();
             monitor.send("MONITOR");
-            assertThat(other.heard()).isEqualTo("next");
+            assertThat(other.received()).isEqualTo("next");
             await().until(() -> publisher.call("CLIENT LIST").contains("flags=O"));
             assertThat(publisher.call("PUBLISH c m")).isEqualTo(":1");
             one.settled();
@@ -163,7 +163,7 @@ class SlicedRepliesTest {
             client.send("PING");
             Begun one = begun();
             publisher.call("PUBLISH c m");
-            assertThat(one.heard()).isEqualTo("next");
+            assertThat(one.received()).isEqualTo("next");
             one.last("$1\r\nb\r\n");
             assertThat(client.reply()).isEqualTo("+PONG");
             assertThat(client.reply()).isEqualTo(">3 $7 message $1 c $1 m");
@@ -176,11 +176,11 @@ class SlicedRepliesTest {
         try (RawClient client = new RawClient(port); RawClient killer = new RawClient(port)) {
             client.send("STRLEN", "k");
             Begun one = begun();
-            assertThat(one.heard()).isEqualTo("next");
+            assertThat(one.received()).isEqualTo("next");
             killer.call("CLIENT KILL TYPE normal SKIPME yes");
             assertThatThrownBy(client::reply).isInstanceOf(IOException.class);
             one.part("$1\r\n");
-            assertThat(one.heard()).isEqualTo("cancel");
+            assertThat(one.received()).isEqualTo("cancel");
             // One that was sent before it heard of that harms nobody.
             one.last("b\r\n");
             assertThat(killer.call("PING")).isEqualTo("+PONG");
@@ -190,10 +190,10 @@ class SlicedRepliesTest {
             client.send("STRLEN", "k");
             Begun first = begun();
             Begun second = begun();
-            assertThat(first.heard()).isEqualTo("next");
+            assertThat(first.received()).isEqualTo("next");
             client.socket().setSoLinger(true, 0);
             client.socket().close();
-            assertThat(second.heard()).isEqualTo("cancel");
+            assertThat(second.received()).isEqualTo("cancel");
             second.last("$1\r\nb\r\n");
             assertThat(other.call("PING")).isEqualTo("+PONG");
         }

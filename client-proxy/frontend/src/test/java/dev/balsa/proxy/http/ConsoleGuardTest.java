@@ -29,7 +29,7 @@ class ConsoleGuardTest {
         return new DefaultHttpHeaders().add("host", host).add("origin", origin);
     }
 
-    private String told(ConsoleGuard guard, HttpHeaders headers, boolean local) {
+    private String reported(ConsoleGuard guard, HttpHeaders headers, boolean local) {
         Answer refusal = guard.commands(headers, local, cluster.frontend);
         return refusal == null ? "welcome" : new String(refusal.body(), StandardCharsets.UTF_8);
     }
@@ -50,31 +50,31 @@ class ConsoleGuardTest {
         "127.0.0.1:6579, '', only the console's own page",
     })
     void only_our_page_under_our_name_may_connect(String host, String origin, String expected) {
-        assertThat(told(guard(false, false), headers(host, origin), true)).contains(expected);
+        assertThat(reported(guard(false, false), headers(host, origin), true)).contains(expected);
     }
 
     @Test
     void without_a_password_only_this_machine_is_answered() {
         HttpHeaders headers = headers("10.0.0.1:6579", "https://10.0.0.1:6579");
-        assertThat(told(guard(true, true), headers, false)).contains("without a password");
-        assertThat(told(guard(true, true), headers.copy().add("x-forwarded-for", "10.0.0.9"), true))
+        assertThat(reported(guard(true, true), headers, false)).contains("without a password");
+        assertThat(reported(guard(true, true), headers.copy().add("x-forwarded-for", "10.0.0.9"), true))
                 .contains("without a password");
         cluster.settings.requirepass("secret");
-        assertThat(told(guard(true, false), headers, false)).isEqualTo("welcome");
+        assertThat(reported(guard(true, false), headers, false)).isEqualTo("welcome");
     }
 
     @Test
     void from_other_machines_no_password_is_taken_in_the_clear() {
         cluster.settings.requirepass("secret");
         HttpHeaders headers = headers("10.0.0.1:6579", "http://10.0.0.1:6579");
-        assertThat(told(guard(false, false), headers, false)).contains("in the clear");
-        assertThat(told(guard(false, true), headers, false)).isEqualTo("welcome");
-        assertThat(told(guard(false, false), headers, true)).isEqualTo("welcome");
+        assertThat(reported(guard(false, false), headers, false)).contains("in the clear");
+        assertThat(reported(guard(false, true), headers, false)).isEqualTo("welcome");
+        assertThat(reported(guard(false, false), headers, true)).isEqualTo("welcome");
     }
 
     @Test
     void a_request_with_two_hosts_is_none() {
         HttpHeaders headers = headers("localhost", "http://localhost").add("host", "evil.example");
-        assertThat(told(guard(false, false), headers, true)).contains("one Host");
+        assertThat(reported(guard(false, false), headers, true)).contains("one Host");
     }
 }

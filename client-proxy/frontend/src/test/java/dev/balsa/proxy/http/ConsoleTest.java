@@ -55,7 +55,7 @@ class ConsoleTest {
     }
 
     /** The bytes that came. */
-    private static final class Heard implements WebSocket.Listener {
+    private static final class Recorded implements WebSocket.Listener {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
         @Override
@@ -91,13 +91,13 @@ class ConsoleTest {
         cluster.close();
     }
 
-    private WebSocket connect(Heard heard, String origin) {
+    private WebSocket connect(Recorded heard, String origin) {
         return browser.newWebSocketBuilder().header("Origin", origin)
                 .buildAsync(URI.create("ws://127.0.0.1:" + http.port() + "/resp"), heard)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
-    private WebSocket connect(Heard heard) {
+    private WebSocket connect(Recorded heard) {
         return connect(heard, "http://127.0.0.1:" + http.port());
     }
 
@@ -121,7 +121,7 @@ class ConsoleTest {
             all.append(c);
         }
         String value = "$256\r\n" + all + "\r\n";
-        Heard heard = new Heard();
+        Recorded heard = new Recorded();
         WebSocket socket = connect(heard);
         String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n" + value;
         send(socket.sendBinary(bytes(set.substring(0, 60)), true));
@@ -136,27 +136,27 @@ class ConsoleTest {
     @Test
     void maxclients_and_passwords_count() {
         cluster.settings.requirepass("secret");
-        Heard heard = new Heard();
+        Recorded heard = new Recorded();
         WebSocket socket = connect(heard);
         send(socket.sendBinary(bytes("GET k\r\n"), true));
         heard.await("-NOAUTH Authentication required.\r\n");
         cluster.settings.maxclients(1);
-        connect(new Heard());
+        connect(new Recorded());
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsRejected() == 1);
         assertThat(cluster.frontend.clients().count()).isEqualTo(1);
     }
 
     @Test
     void other_pages_long_frames_and_text_are_refused() {
-        assertThatThrownBy(() -> connect(new Heard(), "http://evil.example"))
+        assertThatThrownBy(() -> connect(new Recorded(), "http://evil.example"))
                 .isInstanceOf(CompletionException.class)
                 .cause().isInstanceOfSatisfying(WebSocketHandshakeException.class,
                         refused -> assertThat(refused.getResponse().statusCode()).isEqualTo(403));
-        WebSocket tooMuch = connect(new Heard());
+        WebSocket tooMuch = connect(new Recorded());
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 1);
         var _ = tooMuch.sendBinary(ByteBuffer.allocate((1 << 20) + 1), true);
         awaitNobody();
-        var _ = connect(new Heard()).sendText("PING\r\n", true);
+        var _ = connect(new Recorded()).sendText("PING\r\n", true);
         Awaitility.await().until(() -> cluster.frontend.stats().connectionsReceived() == 2);
         awaitNobody();
     }

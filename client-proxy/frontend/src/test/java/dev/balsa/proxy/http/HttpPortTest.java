@@ -39,12 +39,12 @@ class HttpPortTest {
     private static final HttpConfig LOCAL = new HttpConfig(0, List.of("127.0.0.1", "-::1"), false, false, Set.of());
 
     private final FakeCluster cluster = new FakeCluster(1, null);
-    private final Told process = new Told();
+    private final Reported process = new Reported();
     private final HttpClient client = HttpClient.newHttpClient();
     private HttpPort http;
 
     /** Says what it is told to. */
-    private static final class Told implements MetricsSource {
+    private static final class Reported implements MetricsSource {
         private final AtomicInteger written = new AtomicInteger();
         private volatile @Nullable String unready;
 
@@ -88,43 +88,43 @@ class HttpPortTest {
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private static String told(HttpResponse<String> response) {
+    private static String reported(HttpResponse<String> response) {
         return response.statusCode() + " " + response.body().strip();
     }
 
     @Test
     void who_starts_is_alive_but_not_ready_and_so_is_who_stops() throws Exception {
-        assertThat(told(get("/livez"))).isEqualTo("200 alive");
-        assertThat(told(get("/metrics"))).isEqualTo("503 this process is starting");
+        assertThat(reported(get("/livez"))).isEqualTo("200 alive");
+        assertThat(reported(get("/metrics"))).isEqualTo("503 this process is starting");
         http.serve(process, cluster.frontend);
-        assertThat(told(get("/readyz"))).isEqualTo("200 ready");
+        assertThat(reported(get("/readyz"))).isEqualTo("200 ready");
         http.leave();
-        assertThat(told(get("/metrics"))).isEqualTo("503 this process is stopping");
-        assertThat(told(get("/livez"))).isEqualTo("200 alive");
+        assertThat(reported(get("/metrics"))).isEqualTo("503 this process is stopping");
+        assertThat(reported(get("/livez"))).isEqualTo("200 alive");
     }
 
     @Test
-    void whoever_may_run_info_reads_figures_and_reasons_and_others_do_not() throws Exception {
+    void whoever_may_run_info_reads_metrics_and_reasons_and_others_do_not() throws Exception {
         process.unready = "group 1 has no leader";
         http.serve(process, cluster.frontend);
-        assertThat(told(get("/readyz"))).isEqualTo("503 group 1 has no leader");
+        assertThat(reported(get("/readyz"))).isEqualTo("503 group 1 has no leader");
         assertThat(get("/metrics").body()).contains("\nredis_connected_clients 0\n", "\nwritten 1\n");
 
         cluster.settings.requirepass("dummy");
         cluster.frontend.users().configure(List.of("prometheus", "on", ">secret", "+info"));
         cluster.frontend.users().configure(List.of("app", "on", ">secret", "~*", "+get"));
-        assertThat(told(get("/readyz"))).isEqualTo("503 not ready: whoever may run INFO is told why");
+        assertThat(reported(get("/readyz"))).isEqualTo("503 not ready: whoever may run INFO is told why");
         HttpResponse<String> refused = get("/metrics");
         assertThat(refused.statusCode()).isEqualTo(401);
         assertThat(refused.headers().firstValue("www-authenticate")).hasValueSatisfying(
                 scheme -> assertThat(scheme).startsWith("Basic "));
         assertThat(get("/metrics", "prometheus:secret").body()).contains("redis_connected_clients");
         assertThat(get("/metrics", ":dummy").statusCode()).isEqualTo(200);
-        assertThat(told(get("/metrics", "app:secret"))).startsWith("403 user app may not run INFO");
+        assertThat(reported(get("/metrics", "app:secret"))).startsWith("403 user app may not run INFO");
         assertThat(get("/metrics", "prometheus:wrong").statusCode()).isEqualTo(401);
         assertThat(cluster.frontend.aclLog().newest(1)).singleElement()
                 .satisfies(entry -> assertThat(entry.user()).isEqualTo("prometheus"));
-        assertThat(told(get("/livez"))).isEqualTo("200 alive");
+        assertThat(reported(get("/livez"))).isEqualTo("200 alive");
     }
 
     @Test

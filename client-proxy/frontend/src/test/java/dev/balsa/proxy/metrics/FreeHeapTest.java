@@ -11,7 +11,7 @@ class FreeHeapTest {
     private static final int BLOCK_BYTES = 64 << 10;
 
     @Test
-    void old_garbage_takes_no_room_and_what_is_in_use_does() {
+    void old_garbage_takes_no_space_and_what_is_in_use_does() {
         long most = Runtime.getRuntime().maxMemory();
         List<byte[]> used = new ArrayList<>();
         for (long bytes = 0; bytes < most / 2; bytes += BLOCK_BYTES) {

@@ -114,7 +114,7 @@ class LateNewsTest extends ScriptedNodes {
     }
 
     @Test
-    void however_many_late_changes_come_the_next_one_is_told() throws Exception {
+    void however_many_late_changes_come_the_next_one_is_reported() throws Exception {
         try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
             // Nothing shows that a change is later than the read.
             silent = 0;
@@ -144,7 +144,7 @@ class LateNewsTest extends ScriptedNodes {
     }
 
     @Test
-    void a_node_that_was_never_heard_makes_copies_void_when_it_is() throws Exception {
+    void a_node_that_was_never_reached_makes_copies_void_when_it_is() throws Exception {
         silent = 1;
         try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
@@ -157,7 +157,7 @@ class LateNewsTest extends ScriptedNodes {
     }
 
     @Test
-    void what_is_read_before_the_node_is_heard_and_answered_afterwards_is_void() throws Exception {
+    void what_is_read_before_the_node_is_reached_and_answered_afterwards_is_void() throws Exception {
         silent = 0;
         try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
             holdsReads = true;

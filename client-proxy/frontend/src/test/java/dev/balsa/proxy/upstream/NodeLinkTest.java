@@ -468,7 +468,7 @@ class NodeLinkTest {
             ended(switch (refusal) {
                 case Refusal.NotLeader(String leader) -> "NotLeader(" + leader + ") " + given;
                 case Refusal.Busy(String reason) -> "Busy(" + reason + ") " + given;
-                case Refusal.Moving(int slot) -> "Moving(" + slot + ") " + given;
+                case Refusal.Migrating(int slot) -> "Moving(" + slot + ") " + given;
                 case Refusal.Unavailable(String line) -> "Unavailable(" + line + ") " + given;
             });
         }

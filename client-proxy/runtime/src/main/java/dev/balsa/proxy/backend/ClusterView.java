@@ -4,7 +4,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a front sees of the cluster. Thread-safe: called on every event loop, for every command, so it must be cheap.
+ * What a frontend sees of the cluster. Thread-safe: called on every event loop, for every command, so it must be cheap.
  */
 public interface ClusterView {
     /** The newest map known. */

@@ -70,10 +70,10 @@ public interface Request extends RequestContext, ReplyChannel {
         record NotLeader(String leader) implements Refusal {}
 
         /**
-         * The group does not hold a slot of its keys: it is on its way to another group, or there by now. The front
+         * The group does not hold a slot of its keys: it is on its way to another group, or there by now. The frontend
          * looks anew whose it is, and asks there.
          */
-        record Moving(int slot) implements Refusal {}
+        record Migrating(int slot) implements Refusal {}
 
         /** Too much is in flight; waiting helps. */
         record Busy(String reason) implements Refusal {}
@@ -86,7 +86,7 @@ public interface Request extends RequestContext, ReplyChannel {
             return switch (this) {
                 case NotLeader _ -> "CLUSTERDOWN The cluster is down";
                 case Busy(String reason) -> ErrorCode.TRY_AGAIN.line(reason);
-                case Moving(int slot) -> ErrorCode.slotMoving(slot);
+                case Migrating(int slot) -> ErrorCode.slotMigrating(slot);
                 case Unavailable(String line) -> line;
             };
         }

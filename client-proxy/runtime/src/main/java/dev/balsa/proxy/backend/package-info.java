@@ -1,4 +1,4 @@
-/** What serves commands, here or elsewhere, what it is asked, and what a front sees of the cluster. */
+/** What serves commands, here or elsewhere, what it is asked, and what a frontend sees of the cluster. */
 @NullMarked
 package dev.balsa.proxy.backend;
 

@@ -11,7 +11,6 @@ import java.util.List;
  * @param note a sentence for people: what it sets; for {@link Effect#NONE} why it has none
  */
 public record Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note) {
-
     /** When a value takes effect. */
     public enum Effect {
         /** At start; CONFIG SET answers that it cannot be changed. */

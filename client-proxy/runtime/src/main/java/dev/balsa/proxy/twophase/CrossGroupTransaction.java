@@ -189,7 +189,7 @@ final class CrossGroupTransaction {
     }
 
     private void onRefused(Refusal why) {
-        if (why instanceof Refusal.Moving) {
+        if (why instanceof Refusal.Migrating) {
             retry(why.errorLine());
         } else {
             abort(new TransactionResult.Aborted(why.errorLine()));

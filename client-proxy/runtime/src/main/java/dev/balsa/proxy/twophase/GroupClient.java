@@ -33,7 +33,7 @@ public interface GroupClient {
     default void ask(int group, List<byte[]> words, Consumer<byte[]> then) {
         send(group, words, response -> then.accept(switch (response) {
             case Response.Reply(byte[] reply) -> reply;
-            case Response.Refused(Request.Refusal why, _) when !(why instanceof Request.Refusal.Moving) ->
+            case Response.Refused(Request.Refusal why, _) when !(why instanceof Request.Refusal.Migrating) ->
                 error(why.errorLine());
             default -> error(UNREACHABLE);
         }));

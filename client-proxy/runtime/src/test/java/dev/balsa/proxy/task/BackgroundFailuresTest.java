@@ -19,7 +19,7 @@ class BackgroundFailuresTest {
     }
 
     @Test
-    void a_thread_that_dies_is_named() throws InterruptedException {
+    void a_thread_that_fails_is_named() throws InterruptedException {
         Thread.UncaughtExceptionHandler previous = Thread.getDefaultUncaughtExceptionHandler();
         try {
             BackgroundFailures.watchThreads();

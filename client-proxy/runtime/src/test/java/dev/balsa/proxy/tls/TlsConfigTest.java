@@ -57,7 +57,7 @@ class TlsConfigTest {
     }
 
     @Test
-    void what_is_missing_is_told_as_redis_tells_it() {
+    void what_is_missing_is_reported_as_redis_reports_it() {
         assertSays("No tls-cert-file configured!", "", "node.key", "ca.crt");
         assertSays("No tls-key-file configured!", "node.crt", "", "ca.crt");
         assertSays("Either tls-ca-cert-file or tls-ca-cert-dir must be specified", "node.crt", "node.key", "");

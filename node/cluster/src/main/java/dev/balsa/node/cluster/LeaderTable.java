@@ -175,7 +175,7 @@ public final class LeaderTable {
         return led;
     }
 
-    /** The groups that a node leads, with their terms; those, too, that are being founded. */
+    /** The groups that a node leads, with their terms; those, too, that are being bootstrapped. */
     public SortedMap<Integer, Long> termsOf(String nodeId) {
         SortedMap<Integer, Long> terms = new TreeMap<>();
         for (int group = 0; group <= highest; group++) {

@@ -16,7 +16,7 @@ import java.util.Map;
  * <p>Nodes with one host share its processors, and spreading would only cost more of them: three leaders in one process
  * write together, and send to each follower together. So one node of a machine leads for all.
  *
- * <p>What operators wish comes first, then what the balance has chosen by load, which changes nothing for other groups.
+ * <p>Operators' preferences come first, then the load balancer's choice, which changes nothing for other groups.
  * Stateless.
  */
 public final class PreferredLeaders {

@@ -74,7 +74,7 @@ public final class SlotOwners {
         BitSet held = now.held();
         boolean news = false;
         for (int slot = held.nextSetBit(0); slot >= 0; slot = held.nextSetBit(slot + 1)) {
-            news |= note(slot, group, now.turn(slot));
+            news |= note(slot, group, now.epoch(slot));
         }
         if (news) {
             refresh();

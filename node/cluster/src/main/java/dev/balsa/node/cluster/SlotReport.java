@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param orders those that are still to go elsewhere, by the group that gets them
  * @param ended whether it has none, and never will have any
  */
-public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer, BitSet> orders, boolean ended) {
+public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer, BitSet> requests, boolean ended) {
     /** @param group as the map has it, which is right if none of its slots has ever moved */
     public static SlotReport of(ClusterMap.Group group, RespReply reply) throws IOException {
         if (!(reply instanceof RespReply.Array(List<RespReply> items)) || items.size() < 4) {
@@ -25,21 +25,21 @@ public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer
         }
         List<String> words = items.stream()
                 .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "").toList();
-        Map<Integer, BitSet> orders = new TreeMap<>();
+        Map<Integer, BitSet> requests = new TreeMap<>();
         for (int i = 4; i + 1 < words.size(); i += 2) {
-            orders.put(Integer.valueOf(words.get(i)), Slots.parse(words.get(i + 1)));
+            requests.put(Integer.valueOf(words.get(i)), Slots.parse(words.get(i + 1)));
         }
         return new SlotReport(words.getFirst().equals("0") ? group.slotSet() : Slots.parse(words.get(1)),
-                Slots.parse(words.get(2)), Slots.parse(words.get(3)), orders, words.getLast().equals("ended"));
+                Slots.parse(words.get(2)), Slots.parse(words.get(3)), requests, words.getLast().equals("ended"));
     }
 
     /** Whether slots are on their way, or ordered elsewhere. */
-    public boolean isMoving() {
-        return !coming.isEmpty() || !leaving.isEmpty() || !orders.isEmpty();
+    public boolean isMigrating() {
+        return !coming.isEmpty() || !leaving.isEmpty() || !requests.isEmpty();
     }
 
     /** How many are still to go to another group. */
-    public int ordered() {
-        return orders.values().stream().mapToInt(BitSet::cardinality).sum();
+    public int requested() {
+        return requests.values().stream().mapToInt(BitSet::cardinality).sum();
     }
 }

@@ -75,7 +75,7 @@ public final class GroupController implements Controller {
         List<Integer> staying = all.entrySet().stream().filter(group -> !group.getValue().ended())
                 .map(group -> group.getKey().id()).limit(spec.desired()).toList();
         if (staying.size() < spec.desired()) {
-            change(spec.found(ids(map), Placement.initialMembers(map, spec.desired() - staying.size(),
+            change(spec.bootstrap(ids(map), Placement.initialMembers(map, spec.desired() - staying.size(),
                     spec.policy().spread(), Placement.zones(map, nodes.zones(map)))));
         } else if (spread(all, staying, map) && end(staying, map)) {
             LOG.info("resharding to {} groups is complete", spec.desired());
@@ -139,9 +139,9 @@ public final class GroupController implements Controller {
         boolean moving = false;
         TreeMap<Integer, BitSet> held = new TreeMap<>();
         for (Map.Entry<ClusterMap.Group, SlotReport> group : all.entrySet()) {
-            moving |= group.getValue().isMoving();
+            moving |= group.getValue().isMigrating();
             held.put(group.getKey().id(), group.getValue().held());
-            if (!staying.containsAll(group.getValue().orders().keySet())) {
+            if (!staying.containsAll(group.getValue().requests().keySet())) {
                 // An operator has requested a migration into a group that is being removed.
                 cluster.call(group.getKey().id(), InternalCommand.SLOTS.words("CANCEL"));
             }

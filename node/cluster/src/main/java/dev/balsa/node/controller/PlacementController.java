@@ -34,9 +34,7 @@ public final class PlacementController implements Controller {
     private volatile String reportedFull = "";
     private int rounds;
 
-    /**
-     * @param timeoutSeconds after so long a dead node's replicas go to others; 0: never
-     */
+    /** @param timeoutSeconds after so long a dead node's replicas go to others; 0: never */
     public PlacementController(MetadataStore metadata, NodeStatusClient nodes,
             LongSupplier timeoutSeconds) {
         this.metadata = metadata;

@@ -90,10 +90,12 @@ public final class TransactionRecovery implements Controller {
         });
         return ids.isEmpty() ? CompletableFuture.completedFuture(true) : cluster.scheduler().start(() -> {
             for (long id : ids) {
-                if (open.prepared.get(id) instanceof TransactionTable.Terms terms) {
+                TransactionTable.Terms terms = open.prepared.get(id);
+                if (terms != null) {
                     resolve(group, id, terms.coordinatorGroup());
                 }
-                if (open.committed.get(id) instanceof Outcome outcome) {
+                Outcome outcome = open.committed.get(id);
+                if (outcome != null) {
                     releaseParticipants(group, id, outcome);
                 }
             }

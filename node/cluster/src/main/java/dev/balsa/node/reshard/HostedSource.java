@@ -70,7 +70,7 @@ record HostedSource(Replica group, ClusterClient cluster, LongSupplier bytesPerS
 
     @Override
     public void moved(Outgoing slots) {
-        cluster.leaders().owners().moved(slots.slots(), slots.target(), slots.turn());
+        cluster.leaders().owners().moved(slots.slots(), slots.target(), slots.epoch());
     }
 
     @Override

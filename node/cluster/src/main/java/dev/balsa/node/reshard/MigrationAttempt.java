@@ -98,7 +98,7 @@ final class MigrationAttempt {
         if (row == null || next.target() == id) {
             throw new IOException("there is no other group " + next.target());
         }
-        int turn = between(now -> now.slots().nextTurn(next.slots()));
+        int turn = between(now -> now.slots().nextEpoch(next.slots()));
         long held = ClusterClient.number(ask(next.target(),
                 InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(row.slotSet()),
                 id, attempt, turn, Slots.text(next.slots()))));
@@ -165,7 +165,7 @@ final class MigrationAttempt {
             throw new IOException("another node leads");
         }
         return between(now -> {
-            BitSet order = now.slots().orders().get(next.target());
+            BitSet order = now.slots().requests().get(next.target());
             if (copy.isLost() || order == null || !order.intersects(next.slots())) {
                 throw new IllegalStateException(copy.isLost() ? "too much has changed meanwhile" : "it was cancelled");
             }

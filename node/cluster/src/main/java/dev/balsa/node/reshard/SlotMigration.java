@@ -97,7 +97,7 @@ public final class SlotMigration {
 
     /** As many slots of an order as make a step, one at least. */
     private @Nullable Next next(ReplicaState state) {
-        Map.Entry<Integer, BitSet> order = state.slots().orders().firstEntry();
+        Map.Entry<Integer, BitSet> order = state.slots().requests().firstEntry();
         if (order == null) {
             return null;
         }

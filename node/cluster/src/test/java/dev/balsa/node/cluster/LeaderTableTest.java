@@ -14,7 +14,7 @@ class LeaderTableTest {
             List.of(new ClusterMap.Group(7, List.of(new SlotRange(0, 16_383)), List.of("a", "b")))));
 
     @Test
-    void only_news_is_told_and_only_leaders_are_counted() {
+    void only_news_is_reported_and_only_leaders_are_counted() {
         List<Long> told = new ArrayList<>();
         leaders.listen((_, _, term) -> told.add(term));
         leaders.onLeader(7, 1, "127.0.0.1:3");

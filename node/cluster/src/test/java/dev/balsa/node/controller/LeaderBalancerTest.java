@@ -49,7 +49,7 @@ class LeaderBalancerTest {
     }
 
     @Test
-    void nothing_is_handed_to_a_member_that_is_dead_or_behind() {
+    void nothing_is_handed_to_a_member_that_is_failed_or_behind() {
         second.leads = false;
         first.alive = false;
         pass(AFTER * 3);

@@ -40,7 +40,7 @@ public final class RemoteKeys {
         noting = true;
     }
 
-    /** So many bytes of the group's own values may come under lent keys. */
+    /** Returns how many bytes of local values may be stored under remote keys. */
     public void limit(long bytes) {
         freeBytes = bytes;
     }
@@ -49,17 +49,17 @@ public final class RemoteKeys {
         return freeBytes;
     }
 
-    /** A key is lent by another group. */
+    /** Registers a key of a participant. */
     public void add(byte[] key, int participant) {
         participants.put(ByteBuffer.wrap(key), participant);
     }
 
-    /** Who has lent the key; null: it is this group's own. */
+    /** Returns the participant that owns the key, or null for a local key. */
     public @Nullable Integer participant(ByteBuffer key) {
         return participants.get(key);
     }
 
-    /** Whether a key is lent by another group. */
+    /** Whether the key belongs to a participant. */
     public boolean isOne(byte[] key, int offset, int length) {
         return noting && participants.containsKey(ByteBuffer.wrap(key, offset, length));
     }
@@ -84,7 +84,7 @@ public final class RemoteKeys {
         return changed;
     }
 
-    /** The command has run, and its guests are gone. */
+    /** Ends the command, after its remote keys have been removed. */
     public void end() {
         noting = false;
         changed.removeIf(place -> participants.containsKey(place.name));

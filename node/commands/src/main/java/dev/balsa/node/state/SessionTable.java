@@ -35,9 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     caching a reply: O(length); recovery: O(cached); a write without a session: one comparison
  */
 
-/**
- * The client sessions of a group and their cached replies. Replicated state, owned by the engine thread.
- */
+/** The client sessions of a group and their cached replies. Replicated state, owned by the engine thread. */
 public final class SessionTable {
     /** Longer replies are not kept. */
     private static final int REPLY_MAX_BYTES = 64 << 10;
@@ -168,7 +166,7 @@ public final class SessionTable {
         }
     }
 
-    /** One link of a front. */
+    /** One link of a frontend. */
     public static final class Session {
         private final long id;
         private final int protocol;

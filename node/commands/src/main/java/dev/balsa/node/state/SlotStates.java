@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which slots a group has: part of its replicated state. Until slots have moved for the first time the {@link #version}
- * is 0, and the group has those that the cluster was founded with. Owned by the engine thread.
+ * is 0, and the group has those that the cluster was bootstrapped with. Owned by the engine thread.
  */
 public final class SlotStates implements SlotFilter {
     /** The AUX field of a snapshot that holds {@link #toBytes}. */
@@ -65,7 +65,7 @@ public final class SlotStates implements SlotFilter {
     private static final class Incoming {
         private long attempt;
         private long owned;
-        private int turn;
+        private int epoch;
         private int pieces;
         private Outcome outcome = Outcome.REFUSED;
         private BitSet slots = new BitSet();
@@ -80,7 +80,7 @@ public final class SlotStates implements SlotFilter {
      *
      * @param slots not to be changed
      */
-    public record Outgoing(long attempt, int target, int turn, BitSet slots) {}
+    public record Outgoing(long attempt, int target, int epoch, BitSet slots) {}
 
     /** Hears on the engine thread that this group has come to have slots. */
     @FunctionalInterface
@@ -90,10 +90,10 @@ public final class SlotStates implements SlotFilter {
 
     private final TreeMap<Integer, Incoming> arrivals = new TreeMap<>();
     private final TreeMap<Integer, Long> given = new TreeMap<>();
-    private final TreeMap<Integer, BitSet> orders = new TreeMap<>();
+    private final TreeMap<Integer, BitSet> requests = new TreeMap<>();
     private BitSet held = new BitSet();
     private final BitSet left = new BitSet();
-    private int[] turns = {};
+    private int[] epochs = {};
     private int version;
     private BitSet visited = new BitSet();
     private boolean ended;
@@ -130,7 +130,7 @@ public final class SlotStates implements SlotFilter {
         return version != 0 && !held.get(slot) && !isLeaving(slot) && !visited.get(slot);
     }
 
-    /** While one command runs, keys that other groups have lent are seen in these slots; no part of the state. */
+    /** Makes remote keys in these slots visible while one command runs. Not part of the replicated state. */
     public void visited(BitSet slots) {
         visited = slots;
     }
@@ -156,8 +156,8 @@ public final class SlotStates implements SlotFilter {
     }
 
     /** How often a slot had moved when it came here. */
-    public int turn(int slot) {
-        return turns.length == 0 ? 0 : turns[slot];
+    public int epoch(int slot) {
+        return epochs.length == 0 ? 0 : epochs[slot];
     }
 
     /** Slots that are on their way here. */
@@ -182,8 +182,8 @@ public final class SlotStates implements SlotFilter {
     }
 
     /** Whether slots are on their way, or ordered elsewhere. */
-    public boolean isMoving() {
-        return outgoing != null || !orders.isEmpty() || isReceiving();
+    public boolean isMigrating() {
+        return outgoing != null || !requests.isEmpty() || isReceiving();
     }
 
     /** For who looks whether it goes on: another number after each piece. */
@@ -227,44 +227,44 @@ public final class SlotStates implements SlotFilter {
         if (version == 0) {
             version = 1;
             held = (BitSet) founded.clone();
-            turns = new int[Slots.COUNT];
+            epochs = new int[Slots.COUNT];
         }
     }
 
-    // -- what is wished -----------------------------------------------------------------------------------------
+    // -- migration requests -------------------------------------------------------------------------------------
 
     /** Slots that are to go to other groups, by group; not to be changed. */
-    public NavigableMap<Integer, BitSet> orders() {
-        return orders;
+    public NavigableMap<Integer, BitSet> requests() {
+        return requests;
     }
 
     /** Has those of these slots that the group has sent to another one; false: some are to go elsewhere. */
-    public boolean order(int target, BitSet desired) {
+    public boolean request(int target, BitSet desired) {
         BitSet mine = (BitSet) desired.clone();
         BitSet all = held();
         if (outgoing != null) {
             all.or(outgoing.slots);
         }
         mine.and(all);
-        for (Map.Entry<Integer, BitSet> order : orders.entrySet()) {
+        for (Map.Entry<Integer, BitSet> order : requests.entrySet()) {
             if (order.getKey() != target && order.getValue().intersects(mine)) {
                 return false;
             }
         }
         if (!mine.isEmpty()) {
-            orders.computeIfAbsent(target, _ -> new BitSet()).or(mine);
+            requests.computeIfAbsent(target, _ -> new BitSet()).or(mine);
         }
         return true;
     }
 
     /** What has not gone stays. */
     public void cancel() {
-        orders.clear();
+        requests.clear();
     }
 
     /** As {@link #cancel()}, for those of these slots that are ordered to that group. */
     public void cancel(int target, BitSet slots) {
-        orders.computeIfPresent(target, (_, ordered) -> {
+        requests.computeIfPresent(target, (_, ordered) -> {
             ordered.andNot(slots);
             return ordered.isEmpty() ? null : ordered;
         });
@@ -279,19 +279,19 @@ public final class SlotStates implements SlotFilter {
         if (outgoing != null || version == 0 || !lacking.isEmpty()) {
             return outgoing != null && outgoing.attempt == attempt;
         }
-        outgoing = new Outgoing(attempt, target, nextTurn(slots), (BitSet) slots.clone());
+        outgoing = new Outgoing(attempt, target, nextEpoch(slots), (BitSet) slots.clone());
         held.andNot(slots);
         version++;
         return true;
     }
 
     /** The turn that slots have when they have gone. */
-    public int nextTurn(BitSet slots) {
-        int turn = 0;
+    public int nextEpoch(BitSet slots) {
+        int epoch = 0;
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-            turn = Math.max(turn, turn(slot));
+            epoch = Math.max(epoch, epoch(slot));
         }
-        return turn + 1;
+        return epoch + 1;
     }
 
     /** The target has them; false if nobody waits for that attempt. */
@@ -304,10 +304,10 @@ public final class SlotStates implements SlotFilter {
         version++;
         left.or(gone.slots);
         given.put(gone.target, attempt);
-        for (BitSet order : orders.values()) {
+        for (BitSet order : requests.values()) {
             order.andNot(gone.slots);
         }
-        orders.values().removeIf(BitSet::isEmpty);
+        requests.values().removeIf(BitSet::isEmpty);
         return true;
     }
 
@@ -326,7 +326,7 @@ public final class SlotStates implements SlotFilter {
     // -- the target ---------------------------------------------------------------------------------------------
 
     /** An attempt begins, and what an earlier one of the same source has left is void. False: it does not begin. */
-    public boolean take(int source, long attempt, int turn, BitSet slots) {
+    public boolean take(int source, long attempt, int epoch, BitSet slots) {
         Incoming arrival = arrivals.computeIfAbsent(source, _ -> new Incoming());
         if (attempt <= arrival.attempt) {
             return arrival.isOpen(attempt);
@@ -343,7 +343,7 @@ public final class SlotStates implements SlotFilter {
         }
         refuse(arrival);
         arrival.attempt = attempt;
-        arrival.turn = turn;
+        arrival.epoch = epoch;
         arrival.pieces = 0;
         arrival.outcome = Outcome.OPEN;
         arrival.slots = (BitSet) slots.clone();
@@ -376,7 +376,7 @@ public final class SlotStates implements SlotFilter {
         arrival.owned = attempt;
         held.or(arrival.slots);
         for (int slot = arrival.slots.nextSetBit(0); slot >= 0; slot = arrival.slots.nextSetBit(slot + 1)) {
-            turns[slot] = arrival.turn;
+            epochs[slot] = arrival.epoch;
         }
         version++;
         listener.arrived(this);
@@ -416,7 +416,7 @@ public final class SlotStates implements SlotFilter {
 
     /** No slots come from now on; false: there are some, or may be. */
     public boolean end() {
-        if (!held.isEmpty() || isMoving()) {
+        if (!held.isEmpty() || isMigrating()) {
             return false;
         }
         ended = true;
@@ -463,18 +463,18 @@ public final class SlotStates implements SlotFilter {
             write(held, out);
             for (int slot = 0; slot < Slots.COUNT; ) {
                 int end = slot;
-                while (end < Slots.COUNT && turns[end] == turns[slot]) {
+                while (end < Slots.COUNT && epochs[end] == epochs[slot]) {
                     end++;
                 }
                 out.writeInt(end);
-                out.writeInt(turns[slot]);
+                out.writeInt(epochs[slot]);
                 slot = end;
             }
             out.writeBoolean(outgoing != null);
             if (outgoing != null) {
                 out.writeLong(outgoing.attempt);
                 out.writeInt(outgoing.target);
-                out.writeInt(outgoing.turn);
+                out.writeInt(outgoing.epoch);
                 write(outgoing.slots, out);
             }
             out.writeInt(arrivals.size());
@@ -483,7 +483,7 @@ public final class SlotStates implements SlotFilter {
                 out.writeInt(entry.getKey());
                 out.writeLong(arrival.attempt);
                 out.writeLong(arrival.owned);
-                out.writeInt(arrival.turn);
+                out.writeInt(arrival.epoch);
                 out.writeInt(arrival.pieces);
                 out.writeInt(arrival.outcome.ordinal());
                 write(arrival.slots, out);
@@ -493,8 +493,8 @@ public final class SlotStates implements SlotFilter {
                 out.writeInt(entry.getKey());
                 out.writeLong(entry.getValue());
             }
-            out.writeInt(orders.size());
-            for (Map.Entry<Integer, BitSet> entry : orders.entrySet()) {
+            out.writeInt(requests.size());
+            for (Map.Entry<Integer, BitSet> entry : requests.entrySet()) {
                 out.writeInt(entry.getKey());
                 write(entry.getValue(), out);
             }
@@ -526,7 +526,7 @@ public final class SlotStates implements SlotFilter {
             held = read(in);
             for (int slot = 0; slot < Slots.COUNT; ) {
                 int end = in.readInt();
-                Arrays.fill(turns, slot, end, in.readInt());
+                Arrays.fill(epochs, slot, end, in.readInt());
                 slot = end;
             }
             outgoing = in.readBoolean() ? new Outgoing(in.readLong(), in.readInt(), in.readInt(), read(in)) : null;
@@ -535,7 +535,7 @@ public final class SlotStates implements SlotFilter {
                 arrivals.put(in.readInt(), arrival);
                 arrival.attempt = in.readLong();
                 arrival.owned = in.readLong();
-                arrival.turn = in.readInt();
+                arrival.epoch = in.readInt();
                 arrival.pieces = in.readInt();
                 arrival.outcome = Outcome.values()[in.readInt()];
                 arrival.slots = read(in);
@@ -544,7 +544,7 @@ public final class SlotStates implements SlotFilter {
                 given.put(in.readInt(), in.readLong());
             }
             for (int i = in.readInt(); i > 0; i--) {
-                orders.put(in.readInt(), read(in));
+                requests.put(in.readInt(), read(in));
             }
             ended = in.available() > 0 && in.readBoolean();
         } catch (IOException e) {

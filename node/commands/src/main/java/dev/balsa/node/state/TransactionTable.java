@@ -47,16 +47,16 @@ public final class TransactionTable {
     /** A SETTLE that began so long ago, by the log's time, does nothing. */
     private static final long COMMIT_MAX_MILLIS = 1_800_000;
     private static final long ABORT_RETENTION_MILLIS = 2 * COMMIT_MAX_MILLIS;
-    /** Longer replies are not kept for a front that has not heard them. */
+    /** Longer replies are not kept for a frontend that has not heard them. */
     public static final int REPLY_MAX_BYTES = 64 << 10;
 
-    /** Stands for all slots, those that are yet to come too: lent when the group is lent as a whole. */
+    /** Stands for all slots, including those that arrive later. It is locked with the whole group. */
     public static final int WHOLE = Slots.COUNT;
     /** In the place of a {@link Change}'s deadline: it is a command for whole databases, and the value is its RESP. */
     public static final long COMMAND = -1;
     private static final int UNHEARD_MAX = 1024;
 
-    private final LinkedHashMap<Long, Prepared> lent = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Prepared> prepared = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Outcome> committed = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> voids = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Unacknowledged> unheard = new LinkedHashMap<>();
@@ -74,16 +74,16 @@ public final class TransactionTable {
     private record Unacknowledged(long sinceMillis, Outcome outcome) {}
 
     /**
-     * To whom something is lent.
+     * The coordinator and the timeout of a prepared transaction.
      *
-     * @param timeoutMillis after which the lender takes the front for dead
+     * @param timeoutMillis after which the participant assumes that the frontend has failed
      */
     public record Terms(int coordinatorGroup, int timeoutMillis) {}
 
     /**
      * What became of a command.
      *
-     * @param participants the groups whose slots are lent to it
+     * @param participants the groups that hold locks for the transaction
      * @param reply of the command, as RESP; null: it was too long
      */
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
@@ -99,19 +99,19 @@ public final class TransactionTable {
         seen = true;
     }
 
-    /** Counts what changes in what is lent; for who waits for it, no part of the state. */
+    /** Counts the changes of the locks, for the lock wait queue. Not part of the replicated state. */
     public long changes() {
         return changes;
     }
 
-    // -- the lender -----------------------------------------------------------------------------------------------
+    // -- participant ----------------------------------------------------------------------------------------------
 
-    /** Whether nothing is lent. */
+    /** Whether no transaction is prepared. */
     public boolean isEmpty() {
-        return lent.isEmpty();
+        return prepared.isEmpty();
     }
 
-    /** Whether a slot is lent: no command may touch its keys. */
+    /** Whether a slot is locked, so that no command may touch its keys. */
     public boolean isLocked(int slot) {
         return slots.get(slot);
     }
@@ -121,43 +121,43 @@ public final class TransactionTable {
         return slots.intersects(of);
     }
 
-    /** One of the slots that are lent; -1: there is none. */
+    /** Returns any locked slot, or -1. */
     public int anyLockedSlot() {
         return slots.nextSetBit(0);
     }
 
-    /** Lends slots, none of which is lent, to a command that runs in another group; false if it has some already. */
+    /** Locks the slots. Returns false if one of them is locked, or the transaction is prepared already. */
     public boolean prepare(long id, Terms terms, BitSet wanted) {
         seen = true;
-        if (lent.containsKey(id) || isAnyLocked(wanted)) {
+        if (prepared.containsKey(id) || isAnyLocked(wanted)) {
             return false;
         }
-        lent.put(id, new Prepared(terms, (BitSet) wanted.clone()));
+        prepared.put(id, new Prepared(terms, (BitSet) wanted.clone()));
         slots.or(wanted);
         changes++;
         return true;
     }
 
-    /** Ends a loan; false if there is none. */
-    public boolean giveBack(long id) {
-        Prepared loan = lent.remove(id);
-        if (loan == null) {
+    /** Releases the locks of a transaction. Returns false if it has none. */
+    public boolean release(long id) {
+        Prepared transaction = prepared.remove(id);
+        if (transaction == null) {
             return false;
         }
-        slots.andNot(loan.slots);
+        slots.andNot(transaction.slots);
         changes++;
         return true;
     }
 
-    /** The commands that have borrowed here. */
+    /** Returns the prepared transactions by id. */
     public SortedMap<Long, Terms> preparedTerms() {
-        TreeMap<Long, Terms> borrowers = new TreeMap<>();
-        lent.forEach((id, loan) -> borrowers.put(id, loan.terms));
-        return borrowers;
+        TreeMap<Long, Terms> terms = new TreeMap<>();
+        prepared.forEach((id, transaction) -> terms.put(id, transaction.terms));
+        return terms;
     }
 
     /**
-     * Somebody who waits could not be served, because it needs a slot that is lent.
+     * Records that a blocked client could not be served because it needs a locked slot.
      *
      * @param everywhere whether it waits on every replica
      */
@@ -177,12 +177,12 @@ public final class TransactionTable {
         return remoteKeys;
     }
 
-    // -- the home -------------------------------------------------------------------------------------------------
+    // -- coordinator ----------------------------------------------------------------------------------------------
 
     /**
-     * Whether a command may run that has borrowed keys.
+     * Whether a transaction may commit.
      *
-     * @param beganMillis log time of this group before it borrowed the first
+     * @param beganMillis the log time of this group before the first prepare
      */
     public boolean mayCommit(long id, long beganMillis, long nowMillis) {
         seen = true;
@@ -212,13 +212,13 @@ public final class TransactionTable {
         return beganMillis <= forgottenMillis;
     }
 
-    /** Every lender has its keys back, and the front has the reply. */
+    /** Drops a transaction whose participants are released and whose frontend has the reply. */
     public void forget(long id) {
         committed.remove(id);
         unheard.remove(id);
     }
 
-    /** Every lender has its keys back, but the front may still ask. */
+    /** Keeps only the reply of a transaction whose participants are released, for a late frontend. */
     public void keepReply(long id, long nowMillis) {
         Outcome outcome = committed.remove(id);
         if (outcome == null) {
@@ -231,7 +231,7 @@ public final class TransactionTable {
         }
     }
 
-    /** Commands whose lenders may not have their keys back yet; not to be changed. */
+    /** Returns the committed transactions whose participants may still hold locks. Not to be modified. */
     public Map<Long, Outcome> committed() {
         return committed;
     }
@@ -246,8 +246,8 @@ public final class TransactionTable {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeBoolean(passedOver);
-            out.writeInt(lent.size());
-            for (Map.Entry<Long, Prepared> one : lent.entrySet()) {
+            out.writeInt(prepared.size());
+            for (Map.Entry<Long, Prepared> one : prepared.entrySet()) {
                 out.writeLong(one.getKey());
                 out.writeInt(one.getValue().terms.coordinatorGroup);
                 out.writeInt(one.getValue().terms.timeoutMillis);
@@ -317,9 +317,9 @@ public final class TransactionTable {
             passedOver = in.readBoolean();
             for (int i = in.readInt(); i > 0; i--) {
                 long id = in.readLong();
-                Prepared loan = new Prepared(new Terms(in.readInt(), in.readInt()), BitSet.valueOf(read(in)));
-                lent.put(id, loan);
-                slots.or(loan.slots);
+                Prepared transaction = new Prepared(new Terms(in.readInt(), in.readInt()), BitSet.valueOf(read(in)));
+                prepared.put(id, transaction);
+                slots.or(transaction.slots);
             }
             for (int i = in.readInt(); i > 0; i--) {
                 voids.put(in.readLong(), in.readLong());

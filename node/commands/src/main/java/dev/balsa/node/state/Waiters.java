@@ -41,7 +41,7 @@ public final class Waiters {
 
     private final LinkedHashMap<Long, Waiter> all = new LinkedHashMap<>();
     private final LinkedHashMap<Key, LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>>> places = new LinkedHashMap<>();
-    private final TreeSet<Waiter> deadlines = new TreeSet<>(Waiters::byDeadline);
+    private final TreeSet<Waiter> deadlines = new TreeSet<>(Waiters::byTimeout);
     private final LinkedHashSet<Key> touched = new LinkedHashSet<>();
     private final LinkedHashSet<Key> ready = new LinkedHashSet<>();
     private final ArrayDeque<Ended> ended = new ArrayDeque<>();
@@ -132,7 +132,7 @@ public final class Waiters {
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
     public record BlockRequest(Kind kind, byte[] group, List<byte[]> keys, long deadlineMillis, byte[] command) {}
 
-    private static int byDeadline(Waiter a, Waiter b) {
+    private static int byTimeout(Waiter a, Waiter b) {
         int first = Long.compare(a.deadlineMillis, b.deadlineMillis);
         return first != 0 ? first : Long.compare(a.id, b.id);
     }
@@ -219,13 +219,13 @@ public final class Waiters {
 
     /** Those whose time is over wait no longer. */
     public void endDue(long logMillis) {
-        while (nextDeadlineMillis() <= logMillis) {
+        while (nextTimeoutMillis() <= logMillis) {
             end(deadlines.first().id, End.TIMEOUT);
         }
     }
 
     /** When the first one gives up, Long.MAX_VALUE = never. */
-    public long nextDeadlineMillis() {
+    public long nextTimeoutMillis() {
         return deadlines.isEmpty() ? Long.MAX_VALUE : deadlines.first().deadlineMillis;
     }
 

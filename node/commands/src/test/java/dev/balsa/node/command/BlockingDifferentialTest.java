@@ -67,9 +67,10 @@ class BlockingDifferentialTest {
 
     /** As Redis 7.2 says it; 7.0 has texts of its own. */
     @ParameterizedTest
-    @CsvSource({"DEL s, NOGROUP", "UNLINK s, NOGROUP", "FLUSHALL, NOGROUP", "SWAPDB 0 1, NOGROUP", "XGROUP DESTROY s g, NOGROUP",
+    @CsvSource({"DEL s, NOGROUP", "UNLINK s, NOGROUP", "FLUSHALL, NOGROUP", "SWAPDB 0 1, NOGROUP",
+            "XGROUP DESTROY s g, NOGROUP",
         "RENAME other s, NOGROUP", "EXPIRE s -1, NOGROUP", "SET s v, WRONGTYPE", "RENAME list s, WRONGTYPE"})
-    void who_waits_for_a_group_that_ends_hears_why(String end, String why) {
+    void who_waits_for_a_group_that_ends_learns_why(String end, String why) {
         String error = why.equals("NOGROUP")
                 ? "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option"
                 : "WRONGTYPE Operation against a key holding the wrong kind of value";
@@ -102,7 +103,8 @@ class BlockingDifferentialTest {
         Map<Integer, String> shown = new TreeMap<>();
         replies.forEach((client, reply) -> {
             String text = reply.toString();
-            boolean refused = text.contains("NOGROUP") || text.contains("no longer exists") || text.contains("WRONGTYPE");
+            boolean refused = text.contains("NOGROUP") || text.contains("no longer exists")
+                    || text.contains("WRONGTYPE");
             shown.put(client, refused ? "refused" : text);
         });
         return shown;
@@ -113,8 +115,10 @@ class BlockingDifferentialTest {
         private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final Map<Long, Integer> clients = new HashMap<>();
         private final Map<Integer, Reply> answered = new TreeMap<>();
-        private final ReadyKeys ready = new ReadyKeys(state, state.waiters(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
-        private final ReadyKeys readers = new ReadyKeys(state, state.readers(), this, new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys ready = new ReadyKeys(state, state.waiters(), this,
+                new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
+        private final ReadyKeys readers = new ReadyKeys(state, state.readers(), this,
+                new Scripting(Commands.TABLE, Scripting.Surroundings.NONE));
         int servedLater;
 
         boolean waits(int client) {
@@ -149,7 +153,8 @@ class BlockingDifferentialTest {
 
         Map<Integer, Reply> unblock(int client, boolean error) {
             answered.clear();
-            long id = clients.entrySet().stream().filter(e -> e.getValue() == client).findFirst().orElseThrow().getKey();
+            long id = clients.entrySet().stream().filter(e -> e.getValue() == client).findFirst().orElseThrow()
+                    .getKey();
             Waiters waiters = id < 0 ? state.readers() : state.waiters();
             waiters.end(Math.abs(id), error ? Waiters.End.ERROR : Waiters.End.TIMEOUT);
             ready.replyToEnded();
@@ -397,7 +402,8 @@ class BlockingDifferentialTest {
                     words.add("0");
                 }
                 case 7 -> words.addAll(List.of("BZMPOP", "0", "1", of(SETS), "MIN", "COUNT", count));
-                case 8 -> words.addAll(List.of("XREADGROUP", "GROUP", "g", "c" + random.nextInt(3), "COUNT", count, "BLOCK",
+                case 8 -> words.addAll(List.of("XREADGROUP", "GROUP", "g", "c" + random.nextInt(3), "COUNT", count,
+                        "BLOCK",
                         "0", "STREAMS", of(STREAMS), ">"));
                 default -> words.addAll(List.of("XREAD", "BLOCK", "0", "STREAMS", of(STREAMS), "$"));
             }

@@ -59,7 +59,7 @@ class CommandTableTest {
     }
 
     @Test
-    void every_row_tells_its_group_its_version_and_one_sentence() {
+    void every_row_reports_its_group_its_version_and_one_sentence() {
         for (Command command : flat(Commands.TABLE.all())) {
             CommandSpec.Doc doc = command.spec().doc();
             assertThat(doc.group()).as(command.spec().name()).isNotEmpty();
@@ -80,7 +80,8 @@ class CommandTableTest {
             }
             assertThat(spec.isWrite() && spec.isReadOnly()).as(spec.name()).isFalse();
             if (command.isServedElsewhere()) {
-                // The front finds the keys of WATCH and the slots of shard channels; nothing else that it serves has any.
+                // The front finds the keys of WATCH and the slots of shard channels; nothing else that it serves has
+                // any.
                 boolean found = Set.of("ssubscribe", "sunsubscribe", "spublish", "watch").contains(spec.name());
                 boolean refused = command.refusal() != null;
                 assertThat(spec.keySpecs().isEmpty() || refused).as(spec.name()).isEqualTo(!found);
@@ -111,7 +112,7 @@ class CommandTableTest {
     }
 
     @Test
-    void clients_are_told_the_facts_of_redis_7_2() throws IOException {
+    void clients_receive_the_facts_of_redis_7_2() throws IOException {
         if (Boolean.getBoolean("balsa.transcripts.rewrite")) {
             Files.write(FACTS, theirSpecs().values().stream().map(CommandTableTest::facts).toList());
         }

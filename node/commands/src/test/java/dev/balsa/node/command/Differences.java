@@ -144,7 +144,7 @@ final class Differences {
             new Difference(
                     "both clocks are read at different moments, and XINFO tells since 7.2 when a consumer was active",
                     List.of("xinfo", "xpending"),
-                    asked -> Payload.withoutMoments(asked.our).equals(Payload.withoutMoments(asked.their))),
+                    asked -> Payload.withoutCuts(asked.our).equals(Payload.withoutCuts(asked.their))),
             new Difference(
                     "both clocks are read at different moments: an entry that was just delivered has been idle for long"
                             + " enough at one of them",
@@ -192,7 +192,8 @@ final class Differences {
         boolean longIndex = request.getFirst().equalsIgnoreCase("lset") && request.size() == 4
                 && request.get(2).length() > 9;
         boolean endless = our instanceof Reply.Failure(String error) && error.endsWith("in 'restore' command");
-        return endless || our instanceof Reply.Failure && longIndex || our instanceof Reply.Failure(String line) && line.endsWith("smaller than current max_deleted_entry_id");
+        return endless || our instanceof Reply.Failure && longIndex || our instanceof Reply.Failure(String line)
+                && line.endsWith("smaller than current max_deleted_entry_id");
     }
 
     /** What makes the consumers that a request makes since 7.2 even when it gets nothing. */

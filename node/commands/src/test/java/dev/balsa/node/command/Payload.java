@@ -30,7 +30,7 @@ final class Payload {
             case "set" -> Differences.sorted(server.call("SMEMBERS", key)).toString();
             case "hash" -> pairs(server.call("HGETALL", key));
             case "list" -> server.call("LRANGE", key, "0", "-1").shown();
-            case "stream" -> withoutMoments(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
+            case "stream" -> withoutCuts(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
                     + server.call("XRANGE", key, "-", "+").shown();
             case "string" -> registers(((Reply.Bulk) server.call("GET", key)).bytes());
             default -> throw new IOException("no type: " + type);
@@ -61,7 +61,7 @@ final class Payload {
     }
 
     /** A reply on a stream without the moments that both servers read from their own clocks. */
-    static String withoutMoments(Reply reply) {
+    static String withoutCuts(Reply reply) {
         // Flat, so that no numbering tells how many fields there were.
         String text = reply.shown().replaceAll("(?m)^ *", "").replaceAll("(?m)^(\\d+[)#~] )+", "");
         text = text.replaceAll("\"(inactive|active-time)\"\n\\(integer\\) -?\\d+(\n|$)", "");

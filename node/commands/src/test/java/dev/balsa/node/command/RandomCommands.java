@@ -16,8 +16,10 @@ final class RandomCommands {
             List.of("a", "b", "c", "k1", "k2", "key:{tag}", "", "bin\0\r\n\u00ff", "hello", "hallo", "h[llo", "n");
     /** Among them where the forms of integers in packed values end. */
     private static final List<String> NUMBERS = List.of(
-            "0", "1", "-1", "2", "10", "12", "13", "100", "127", "128", "-128", "-129", "4095", "4096", "-4096", "-4097",
-            "9999", "10000", "-10000", "32767", "32768", "-32768", "-32769", "8388607", "8388608", "-8388608", "-8388609",
+            "0", "1", "-1", "2", "10", "12", "13", "100", "127", "128", "-128", "-129", "4095", "4096", "-4096",
+            "-4097",
+            "9999", "10000", "-10000", "32767", "32768", "-32768", "-32769", "8388607", "8388608", "-8388608",
+                    "-8388609",
             "2147483647", "2147483648", "-2147483648", "-2147483649", "4294967296", "9223372036854775807",
             "-9223372036854775808", "9223372036854775806", "-9223372036854775807", "4611686018427387904");
     private static final List<String> NO_NUMBERS = List.of(
@@ -137,8 +139,8 @@ final class RandomCommands {
         return switch (random.nextInt(8)) {
             case 0, 1 -> List.of("EX", distance());
             case 2 -> List.of("PX", distance() + "000");
-            case 3 -> List.of("EXAT", moment());
-            case 4 -> List.of("PXAT", moment() + "000");
+            case 3 -> List.of("EXAT", instant());
+            case 4 -> List.of("PXAT", instant() + "000");
             case 5 -> List.of(one("EX", "PX", "EXAT", "PXAT"), random(80) ? noTime() : past());
             case 6 -> List.of(other);
             default -> List.of(one("EX", "px", "FOO"));
@@ -195,8 +197,8 @@ final class RandomCommands {
                 switch (random.nextInt(10)) {
                     case 0, 1 -> List.of("EXPIRE", key(), distance());
                     case 2 -> List.of("PEXPIRE", key(), distance() + "000");
-                    case 3 -> List.of("EXPIREAT", key(), moment());
-                    case 4 -> List.of("PEXPIREAT", key(), moment() + "000");
+                    case 3 -> List.of("EXPIREAT", key(), instant());
+                    case 4 -> List.of("PEXPIREAT", key(), instant() + "000");
                     case 5 -> List.of(one("EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"), key(), odd());
                     case 6 -> List.of(one("TTL", "PTTL"), key());
                     case 7 -> List.of(one("EXPIRETIME", "PEXPIRETIME"), key());
@@ -279,7 +281,7 @@ final class RandomCommands {
     }
 
     /** A second since 1970, far from all distances and other moments. */
-    private String moment() {
+    private String instant() {
         return String.valueOf(3_000_000_000L + 100L * distinct++);
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ScriptRowsTest {
     /** A front sends a user's rights along with them; it has only what a node tells of its commands. */
     @Test
-    void a_frontend_tells_by_their_flags_which_commands_run_scripts() {
+    void a_frontend_reports_by_their_flags_which_commands_run_scripts() {
         List<Command> rows = Commands.TABLE.all();
         CommandIndex frontend = new CommandIndex(rows.stream().map(Command::spec).toList());
         List<String> known = frontend.entries().stream()

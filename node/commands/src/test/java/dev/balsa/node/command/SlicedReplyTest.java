@@ -52,7 +52,7 @@ class SlicedReplyTest {
     }
 
     @Test
-    void a_reply_in_slices_is_that_of_its_moment() {
+    void a_reply_in_slices_is_that_of_its_instant() {
         List<Reading> readings = new ArrayList<>();
         for (int round = 0; round < 20_000; round++) {
             if (round % 2_000 == 0) {

@@ -95,7 +95,7 @@ final class Transcript {
             Reply reply = server.call(step.request());
             boolean right = step.any()
                     ? !(reply instanceof Reply.Failure)
-                    : same(reply.shown(), step) || !server.hasVirtualTime() && isOfALaterMoment(reply.shown(), step);
+                    : same(reply.shown(), step) || !server.hasVirtualTime() && isLater(reply.shown(), step);
             boolean compared = !(reference && step.differs()) && (server.hasVirtualTime() || !step.cuts());
             if (compared && !right) {
                 wrong.add(file.getFileName() + ": " + step.before().getLast()
@@ -151,7 +151,7 @@ final class Transcript {
     }
 
     /** Whether a reply that tells how long something lasts yet, or was unused, differs by the time that has passed. */
-    private static boolean isOfALaterMoment(String shown, Step step) {
+    private static boolean isLater(String shown, Step step) {
         String request = String.join(" ", step.request());
         List<String> got = shown.lines().toList();
         List<String> expected = step.expected().lines().toList();

@@ -29,12 +29,12 @@ class TransactionTableTest {
     }
 
     @Test
-    void a_slot_is_lent_to_one_command_at_a_time() {
+    void a_slot_is_locked_to_one_command_at_a_time() {
         assertThat(transactions.prepare(1, new TransactionTable.Terms(2, 1_000), slots(5, 6))).isTrue();
         assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7))).isFalse();
         assertThat(transactions.isLocked(7)).isFalse();
-        assertThat(transactions.giveBack(1)).isTrue();
-        assertThat(transactions.giveBack(1)).isFalse();
+        assertThat(transactions.release(1)).isTrue();
+        assertThat(transactions.release(1)).isFalse();
         assertThat(transactions.isEmpty()).isTrue();
         assertThat(transactions.prepare(2, new TransactionTable.Terms(2, 1_000), slots(6, 7))).isTrue();
     }

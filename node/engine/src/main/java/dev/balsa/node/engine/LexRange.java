@@ -1,8 +1,6 @@
 package dev.balsa.node.engine;
 
-/**
- * A range of members by name, as {@code [a (b - +} say it. Reused; owned by one call.
- */
+/** A range of members by name, as {@code [a (b - +} say it. Reused; owned by one call. */
 public final class LexRange {
     private byte[] array = new byte[0];
     private final Bound min = new Bound();

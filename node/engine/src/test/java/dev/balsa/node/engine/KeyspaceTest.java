@@ -71,7 +71,7 @@ class KeyspaceTest {
     }
 
     @Test
-    void a_dead_key_that_is_written_is_told_as_expired_first() {
+    void a_expired_key_that_is_written_is_reported_as_expired_first() {
         List<String> expired = new ArrayList<>();
         keyspace.listener((db, key) -> expired.add(db + ":" + new String(key, StandardCharsets.US_ASCII)));
         set("a", "12", NOW + 10);

@@ -29,7 +29,7 @@ class ListsTest {
     }
 
     @Test
-    void a_view_shows_its_moment_whatever_is_written_meanwhile_and_all_memory_comes_back() {
+    void a_view_shows_its_instant_whatever_is_written_meanwhile_and_all_memory_comes_back() {
         Random random = new Random(SEED);
         keyspace.time(1, 1);
         // Chunks of up to 4 KiB, so that there are many.
@@ -77,7 +77,7 @@ class ListsTest {
     }
 
     @Test
-    void a_deadline_survives_every_change_of_form() {
+    void a_ttl_survives_every_change_of_form() {
         keyspace.limits(new EncodingLimits(128, 64, 512, 128, 64, 128, 64, 4, 4096, 100, 3000));
         byte[] key = bytes("k");
         push(key, "v");

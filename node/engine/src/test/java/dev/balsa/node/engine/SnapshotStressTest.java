@@ -40,7 +40,7 @@ class SnapshotStressTest {
     }
 
     @Test
-    void a_view_shows_its_moment_whatever_is_written_meanwhile() throws Exception {
+    void a_view_shows_its_instant_whatever_is_written_meanwhile() throws Exception {
         long seed = Seed.of(SnapshotStressTest.class);
         Random random = new Random(seed);
         keyspace.time(1_000, 1_000);
@@ -115,7 +115,8 @@ class SnapshotStressTest {
         reading.await();
         other.close();
         closed.countDown();
-        assertThatThrownBy(read::get).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(read::get).isInstanceOf(ExecutionException.class)
+                .hasCauseInstanceOf(IllegalStateException.class);
         snapshot.close();
     }
 

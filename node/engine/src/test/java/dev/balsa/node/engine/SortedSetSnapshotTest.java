@@ -28,7 +28,7 @@ class SortedSetSnapshotTest {
     }
 
     @Test
-    void a_view_shows_its_moment_whatever_happens_to_the_sets_meanwhile() {
+    void a_view_shows_its_instant_whatever_happens_to_the_sets_meanwhile() {
         long seed = Seed.of(SortedSetSnapshotTest.class);
         Random random = new Random(seed);
         keyspace.time(1, 1);

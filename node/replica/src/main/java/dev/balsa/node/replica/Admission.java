@@ -26,8 +26,7 @@ final class Admission {
         this.proposals = proposals;
         this.housekeeping = housekeeping;
         reads = new ReadPath(group, proposals, eviction, housekeeping);
-        locks = new SlotLockQueue(group.loop, () -> group.runner.state().transactions(),
-                group.config.waitingMaxBytes(), readmit);
+        locks = new SlotLockQueue(group, readmit);
     }
 
     SlotLockQueue locks() {
@@ -64,7 +63,7 @@ final class Admission {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             Refusals.error(request, group.environment.outOfMemory());
-        } else if (!proposals.hasRoomFor(bytes)) {
+        } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
         } else if (bytes > LongWrites.WHOLE_MAX_BYTES) {
             proposals.addLong(request, eviction.allows(request, args));

@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ final class ApplyQueue implements Executor {
     private static final long BEHIND_NANOS = 250_000_000;
 
     private final EventLoop loop;
+    private final LongSupplier nanos;
     private final Semaphore room;
     private final int units;
     private final Queue<Work> works = new ConcurrentLinkedQueue<>();
@@ -58,7 +60,8 @@ final class ApplyQueue implements Executor {
     /** @param units of room that it gives back when it has run */
     private record Work(Runnable task, int units, long sinceNanos) {}
 
-    ApplyQueue(EventLoop loop, long maxBytes) {
+    ApplyQueue(EventLoop loop, long maxBytes, LongSupplier nanos) {
+        this.nanos = nanos;
         this.loop = loop;
         this.units = (int) Math.max(1, maxBytes / UNIT_BYTES);
         this.room = new Semaphore(units);
@@ -74,7 +77,7 @@ final class ApplyQueue implements Executor {
     /** Whether something has waited for long, as in a replay. */
     boolean isBehind() {
         Work oldest = works.peek();
-        return oldest != null && System.nanoTime() - oldest.sinceNanos > BEHIND_NANOS;
+        return oldest != null && nanos.getAsLong() - oldest.sinceNanos > BEHIND_NANOS;
     }
 
     /** Whether {@link #put} takes so many pieces of work with so many bytes in all without waiting. */
@@ -89,7 +92,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(work, 0, System.nanoTime()));
+        works.add(new Work(work, 0, nanos.getAsLong()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the loop has ended");
         }
@@ -120,7 +123,7 @@ final class ApplyQueue implements Executor {
             var _ = announce(true);
             room.acquireUninterruptibly(wanted);
         }
-        works.add(new Work(work, wanted, System.nanoTime()));
+        works.add(new Work(work, wanted, nanos.getAsLong()));
     }
 
     /**
@@ -163,7 +166,7 @@ final class ApplyQueue implements Executor {
     }
 
     private void drainSlice() {
-        long began = System.nanoTime();
+        long began = nanos.getAsLong();
         while (true) {
             Work work = works.poll();
             if (work == null) {
@@ -174,7 +177,7 @@ final class ApplyQueue implements Executor {
                 continue;
             }
             run(work);
-            if (System.nanoTime() - began > SLICE_NANOS) {
+            if (nanos.getAsLong() - began > SLICE_NANOS) {
                 // What is scheduled runs in the loop's next turn, which begins with its sockets.
                 var _ = loop.schedule(drain, 0, TimeUnit.NANOSECONDS);
                 return;

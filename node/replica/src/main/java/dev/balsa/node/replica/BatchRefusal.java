@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells every request of a batch that it was not executed, or that nobody knows. The requests get their arguments
- * back, so that the front can route them anew.
+ * back, so that the frontend can route them anew.
  *
  * @param data the entry made of the batch's writes; null if it has none
  */

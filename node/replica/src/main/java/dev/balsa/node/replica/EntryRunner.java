@@ -53,7 +53,7 @@ public final class EntryRunner {
     private EntryApplier applier;
     private Call call;
     private ReadyKeys readyForReads;
-    /** For arguments of others, which are nearly always the same object: those the front decodes into. */
+    /** For arguments of others, which are nearly always the same object: those the frontend decodes into. */
     private @Nullable Call guest;
     private Consumer<Request> onWaiting = request -> {};
     private long appliedIndex;
@@ -385,7 +385,7 @@ public final class EntryRunner {
     long endDueReads() {
         state.readers().endDue(clockMillis());
         readyForReads.replyToEnded();
-        long next = state.readers().nextDeadlineMillis();
+        long next = state.readers().nextTimeoutMillis();
         return next == Long.MAX_VALUE ? next : next - clockMillis();
     }
 

@@ -39,13 +39,14 @@ final class FeatureGate {
     private boolean asking;
     /** Whether the members have been asked since this replica leads. */
     private boolean asked;
-    private long askedNanos = System.nanoTime() - BELIEVED_NANOS;
+    private long askedNanos;
 
     /** @param executor runs tasks on the group's loop */
     FeatureGate(EntryRunner runner, Executor executor, GroupEnvironment environment) {
         this.runner = runner;
         this.executor = executor;
         this.environment = environment;
+        askedNanos = environment.nanos() - BELIEVED_NANOS;
     }
 
     /** Which entries this replica says that it can read. Any thread may ask. */
@@ -123,11 +124,11 @@ final class FeatureGate {
     }
 
     private void ask(RaftGroup log, long believedNanos) {
-        if (!asking && System.nanoTime() - askedNanos > believedNanos) {
+        if (!asking && environment.nanos() - askedNanos >= believedNanos) {
             asking = true;
             var _ = log.memberFormats().whenComplete((formats, failure) -> executor.execute(() -> {
                 asking = false;
-                askedNanos = System.nanoTime();
+                askedNanos = environment.nanos();
                 asked = true;
                 lowest = failure == null && formats.complete() ? formats.lowest() : 0;
             }));
@@ -175,6 +176,6 @@ final class FeatureGate {
         }
         lowest = 0;
         asked = false;
-        askedNanos = System.nanoTime() - BELIEVED_NANOS;
+        askedNanos = environment.nanos() - BELIEVED_NANOS;
     }
 }

@@ -33,7 +33,7 @@ final class GroupContext {
         this.runner = runner;
         clock = new LogClock(environment.wallMillis(), runner::nanos);
         seeds = new SeedSequence(seed);
-        applied = new ApplyQueue(loop, config.applyQueueMaxBytes());
+        applied = new ApplyQueue(loop, config.applyQueueMaxBytes(), environment::nanos);
         refusals = new Refusals(environment);
         scripts = new ScriptWatch(loop, environment, clock, seeds, applied);
     }

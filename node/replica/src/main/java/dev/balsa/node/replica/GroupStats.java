@@ -33,7 +33,6 @@ public record GroupStats(
         long failures,
         Scripts scripts,
         int slotsVersion) {
-
     /**
      * Keys of one database.
      *

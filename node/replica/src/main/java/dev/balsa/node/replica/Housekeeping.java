@@ -3,9 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.engine.Expiry;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Expires keys and reclaims memory, in slices between the turns of the group's loop, which owns the instance.
- */
+/** Expires keys and reclaims memory, in slices between the turns of the group's loop, which owns the instance. */
 final class Housekeeping {
     /** Keys and blobs freed in one slice: well under a millisecond. */
     private static final int SLICE = 512;

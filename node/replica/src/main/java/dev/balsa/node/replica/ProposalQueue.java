@@ -41,7 +41,7 @@ final class ProposalQueue {
         return reads;
     }
 
-    boolean hasRoomFor(int bytes) {
+    boolean hasCapacity(int bytes) {
         return waitingBytes + (bytes > LongWrites.WHOLE_MAX_BYTES ? 0 : bytes) <= group.config.waitingMaxBytes();
     }
 

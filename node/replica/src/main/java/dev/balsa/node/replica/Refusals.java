@@ -55,7 +55,7 @@ final class Refusals {
 
     static void slotUnavailable(Request request, Args args, ReplicaState state, int slot) {
         boolean locked = state.transactions().isLocked(slot);
-        request.notExecuted(locked ? new Refusal.Busy(SlotLockQueue.LOCKED) : new Refusal.Moving(slot), args);
+        request.notExecuted(locked ? new Refusal.Busy(SlotLockQueue.LOCKED) : new Refusal.Migrating(slot), args);
     }
 
     /** No heap holds the reply. */

@@ -9,36 +9,31 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
-import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /**
  * The lock wait queue of a leader. Commands on slots that a cross-group transaction has locked wait here before they
  * are proposed, so no log entry meets a lock. A later command on a contended slot queues behind the earlier ones, which
- * preserves the order of each client's commands. Owned by the group's loop.
+ * preserves the order of each client's commands. Owned by the group's group.loop.
  */
-public final class SlotLockQueue {
+final class SlotLockQueue {
     /** The reason for refusing a request that has waited too long for a lock. */
-    public static final String LOCKED = "its keys are in use by a command over several groups";
+    static final String LOCKED = "its keys are in use by a command over several groups";
 
     private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
 
-    private final EventLoop loop;
-    private final Supplier<TransactionTable> transactions;
-    private final long maxBytes;
-    private final BiConsumer<Request, Args> owner;
+    private final GroupContext group;
+    private final BiConsumer<Request, Args> admit;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     /** The prepares that are proposed but not applied. */
-    private final Map<Request, Needs> underWay = new IdentityHashMap<>();
+    private final IdentityHashMap<Request, Needs> underWay = new IdentityHashMap<>();
     /** The slots that queued commands and proposed prepares need. */
     private final BitSet taken = new BitSet();
     private boolean allTaken;
@@ -47,17 +42,10 @@ public final class SlotLockQueue {
     private boolean timed;
     private boolean commitsWait;
 
-    /**
-     * @param transactions the locks of the group
-     * @param maxBytes of the commands that wait
-     * @param owner takes them when they need not wait any more
-     */
-    public SlotLockQueue(EventLoop loop, Supplier<TransactionTable> transactions, long maxBytes, BiConsumer<Request,
-            Args> owner) {
-        this.loop = loop;
-        this.transactions = transactions;
-        this.maxBytes = maxBytes;
-        this.owner = owner;
+    /** @param admit takes a request that need not wait any longer */
+    SlotLockQueue(GroupContext group, BiConsumer<Request, Args> admit) {
+        this.group = group;
+        this.admit = admit;
     }
 
     private record Waiting(Request request, Args args, Needs needs, long sinceNanos) {}
@@ -86,15 +74,16 @@ public final class SlotLockQueue {
         }
 
         @Override
-        public void unlent(int slot) {
+        public void requiresUnlocked(int slot) {
             slot(slot);
         }
     }
 
     /** Whether the request is none of the group's business yet: it comes again later. */
-    public boolean tryIntercept(Request request, Args args) {
+    boolean tryIntercept(Request request, Args args) {
         boolean prepares = InternalCommand.TXN_PREPARE.is(request.spec().name());
-        if (!prepares && !commitsWait && transactions.get().isEmpty() && waiting.isEmpty() && underWay.isEmpty()) {
+        if (!prepares && !commitsWait && group.runner.state().transactions().isEmpty() && waiting.isEmpty()
+                && underWay.isEmpty()) {
             return false;
         }
         if (underWay.containsKey(request)) {
@@ -119,17 +108,17 @@ public final class SlotLockQueue {
             underWay.values().remove(needs);
             readmit();
             if (!waiting.isEmpty()) {
-                loop.execute(this::goOn); // After the entry, when the state shows the locks.
+                group.loop.execute(this::goOn); // After the entry, when the state shows the locks.
             }
             response.sendTo(request);
         });
         underWay.put(tracked, needs);
         take(needs);
-        owner.accept(tracked, args);
+        admit.accept(tracked, args);
     }
 
     private boolean mustWait(Needs needs) {
-        TransactionTable now = transactions.get();
+        TransactionTable now = group.runner.state().transactions();
         if (needs.commits && commitsWait) {
             return true;
         }
@@ -160,35 +149,35 @@ public final class SlotLockQueue {
 
     private void hold(Request request, Args args, Needs needs) {
         int length = args.end() - args.start();
-        if (bytes + length > maxBytes) {
+        if (bytes + length > group.config.waitingMaxBytes()) {
             request.notExecuted(new Refusal.Busy(LOCKED), args);
             return;
         }
         bytes += length;
         take(needs);
-        waiting.add(new Waiting(request, args.keep(), needs, System.nanoTime()));
+        waiting.add(new Waiting(request, args.keep(), needs, group.environment.nanos()));
         setTimer();
     }
 
     private void setTimer() {
         if (!timed) {
             timed = true;
-            var _ = loop.schedule(() -> {
+            var _ = group.loop.schedule(() -> {
                 timed = false;
                 goOn();
-            }, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            }, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Whether commands with keys of other groups wait: soon after, none is half done. */
-    public void commitsWait(boolean wanted) {
+    void commitsWait(boolean wanted) {
         commitsWait = wanted;
         goOn();
     }
 
     /** An entry was applied: slots may be back. */
-    public void onApplied() {
-        long now = transactions.get().changes();
+    void onApplied() {
+        long now = group.runner.state().transactions().changes();
         if (changes != now) {
             changes = now;
             goOn();
@@ -203,7 +192,7 @@ public final class SlotLockQueue {
         waiting.clear();
         readmit();
         for (Waiting one : all) {
-            boolean late = System.nanoTime() - one.sinceNanos > WAIT_MAX_NANOS;
+            boolean late = group.environment.nanos() - one.sinceNanos > WAIT_MAX_NANOS;
             if (!late && mustWait(one.needs)) {
                 waiting.add(one);
                 take(one.needs);
@@ -213,7 +202,7 @@ public final class SlotLockQueue {
             if (late) {
                 one.request.notExecuted(new Refusal.Busy(LOCKED), one.args);
             } else {
-                owner.accept(one.request, one.args);
+                admit.accept(one.request, one.args);
             }
         }
         if (!waiting.isEmpty()) {
@@ -222,7 +211,7 @@ public final class SlotLockQueue {
     }
 
     /** This replica leads no longer, or has ended: another may serve them. */
-    public void refuseAll() {
+    void refuseAll() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
         bytes = 0;

@@ -91,7 +91,7 @@ final class WaitingClients {
         long millis = runner.endDueReads();
         if (group.leads()) {
             Waiters waiters = runner.state().waiters();
-            long next = Math.min(waiters.nextDeadlineMillis(), waiters.recheckMillis());
+            long next = Math.min(waiters.nextTimeoutMillis(), waiters.recheckMillis());
             millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - group.clock.nowMillis());
         }
         if (millis == Long.MAX_VALUE || closed) {
@@ -119,7 +119,7 @@ final class WaitingClients {
             waiters.postponeRecheck(group.clock.nowMillis() + RECHECK_RETRY_MILLIS);
             proposals.add(new InternalRequest(RECHECK, loop, _ -> {}), InternalCommand.RECHECK.args());
         }
-        boolean due = group.leads() && waiters.nextDeadlineMillis() <= group.clock.nowMillis();
+        boolean due = group.leads() && waiters.nextTimeoutMillis() <= group.clock.nowMillis();
         if (due) {
             // What is on its way looks again when it is applied.
             proposals.tick();

@@ -80,7 +80,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
     @Override
     public void ended(Waiter waiter, Waiters.End how, RespWriter reply) {
         Waiting waiting = requests.get(waiter.id());
-        // The front behind a link that numbers its writes has it wait at the next leader.
+        // The frontend behind a link that numbers its writes has it wait at the next leader.
         if (waiting == null
                 || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sessionId() == 0)) {
             answer(waiter, false, reply);
@@ -91,7 +91,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
         waiting.request().restartTimeout();
         byte[] key = waiter.keys().getFirst().copy();
         waiting.request().notExecuted(how == Waiters.End.TERM ? new Request.Refusal.NotLeader("")
-                : new Request.Refusal.Moving(Slots.slot(key, 0, key.length)), waiting.words());
+                : new Request.Refusal.Migrating(Slots.slot(key, 0, key.length)), waiting.words());
     }
 
     private void answer(Waiter waiter, boolean served, RespWriter reply) {

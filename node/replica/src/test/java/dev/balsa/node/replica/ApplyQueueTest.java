@@ -32,7 +32,7 @@ class ApplyQueueTest {
 
     @Test
     void a_loop_that_is_behind_looks_at_its_sockets_between_entries() throws Exception {
-        ApplyQueue queue = new ApplyQueue(loop, 1 << 30);
+        ApplyQueue queue = new ApplyQueue(loop, 1 << 30, System::nanoTime);
         AtomicInteger applied = new AtomicInteger();
         CountDownLatch allThere = new CountDownLatch(1);
         loop.execute(() -> await(allThere));
@@ -53,7 +53,7 @@ class ApplyQueueTest {
 
     @Test
     void it_is_behind_from_when_something_has_waited_for_long_until_that_has_run() throws Exception {
-        ApplyQueue queue = new ApplyQueue(loop, 1 << 30);
+        ApplyQueue queue = new ApplyQueue(loop, 1 << 30, System::nanoTime);
         CountDownLatch mayGoOn = new CountDownLatch(1);
         loop.execute(() -> await(mayGoOn));
         CompletableFuture<Boolean> afterwards = CompletableFuture.supplyAsync(queue::isBehind, queue);
@@ -64,7 +64,7 @@ class ApplyQueueTest {
 
     @Test
     void everything_runs_in_the_order_in_which_it_was_put() throws Exception {
-        ApplyQueue queue = new ApplyQueue(loop, 4096);
+        ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
         List<Integer> order = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(1);
         for (int i = 0; i < ENTRIES; i++) {
@@ -84,7 +84,7 @@ class ApplyQueueTest {
 
     @Test
     void one_that_fails_does_not_hold_up_the_others() throws Exception {
-        ApplyQueue queue = new ApplyQueue(loop, 4096);
+        ApplyQueue queue = new ApplyQueue(loop, 4096, System::nanoTime);
         CountDownLatch done = new CountDownLatch(1);
         queue.put(1, () -> {
             throw new IllegalStateException("on purpose");
@@ -94,8 +94,8 @@ class ApplyQueueTest {
     }
 
     @Test
-    void after_the_loops_end_nobody_waits_for_room() throws Exception {
-        ApplyQueue queue = new ApplyQueue(loop, 1024);
+    void after_the_loops_end_nobody_waits_for_space() throws Exception {
+        ApplyQueue queue = new ApplyQueue(loop, 1024, System::nanoTime);
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         for (int i = 0; i < ENTRIES; i++) {
             queue.put(512, () -> {});

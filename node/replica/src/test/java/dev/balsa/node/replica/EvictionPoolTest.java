@@ -52,7 +52,7 @@ class EvictionPoolTest {
     }
 
     @Test
-    void what_dies_next_goes_first() {
+    void what_expires_next_goes_first() {
         fill(EvictionPolicy.VOLATILE_TTL);
         // Keys with an odd number die after i hours.
         List<Integer> gone = evict(EvictionPolicy.VOLATILE_TTL, 100);
@@ -62,7 +62,7 @@ class EvictionPoolTest {
 
     @ParameterizedTest
     @EnumSource(names = {"VOLATILE_LRU", "VOLATILE_LFU", "VOLATILE_RANDOM", "VOLATILE_TTL"})
-    void keys_without_a_deadline_stay_and_all_others_go(EvictionPolicy policy) {
+    void keys_without_a_ttl_stay_and_all_others_go(EvictionPolicy policy) {
         fill(policy);
         TreeSet<Integer> gone = new TreeSet<>(evict(policy, KEYS));
         assertThat(gone).hasSizeGreaterThan(KEYS / 2 - 5).allMatch(i -> i % 2 == 1);

@@ -28,7 +28,8 @@ class FeatureGateTest extends LoopSteps {
                     16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
             loop, new Surroundings(System::currentTimeMillis),
             new EntryRunner(
-                    new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime),
+                    new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
+                    {}, System::nanoTime),
             42);
 
     @AfterEach
@@ -124,7 +125,7 @@ class FeatureGateTest extends LoopSteps {
     }
 
     @Test
-    void no_key_is_lent_as_long_as_a_member_would_pass_over_it() {
+    void no_key_is_locked_as_long_as_a_member_would_pass_over_it() {
         raft.formats = new MemberFormats(Feature.SESSIONS.format(), true);
         lead(group);
         Args lend = Args.of("BALSA", "LEND", "1", "2", "1000", "0", "k");

@@ -21,7 +21,7 @@ class LongRepliesTest {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     @Test
-    void a_client_is_told_when_the_rest_cannot_be_read() throws Exception {
+    void a_client_is_notified_when_the_rest_cannot_be_read() throws Exception {
         Reader reader = new Reader();
         SlicedReply broken = new SlicedReply((reply, bytes) -> {
             throw new IllegalStateException("planted");

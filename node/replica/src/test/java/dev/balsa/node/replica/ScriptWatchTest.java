@@ -91,7 +91,7 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     @Test
-    void the_loop_goes_on_beside_it_long_before_others_hear_busy() {
+    void the_loop_goes_on_beside_it_long_before_others_receive_busy() {
         busyMillis = 600_000;
         run(WITHOUT_END);
         // Only a turn of the loop in the middle of the script runs this.
@@ -103,7 +103,7 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     @Test
-    void who_came_before_others_hear_busy_hears_it_too_and_is_not_served_afterwards() {
+    void who_came_before_others_receive_busy_receives_it_too_and_is_not_served_afterwards() {
         busyMillis = 600_000;
         run(WITHOUT_END);
         ask("SET", "k", "early");
@@ -143,7 +143,8 @@ class ScriptWatchTest extends LoopSteps {
                         16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false),
                 loop, new Impatient(),
                 new EntryRunner(
-                        new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) -> {}, System::nanoTime,
+                        new ReplicaState(16, 1 << 30), new LongReplies(loop), (request, args, took) ->
+                        {}, System::nanoTime,
                         new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1)), new Talkative())),
                 42);
     }

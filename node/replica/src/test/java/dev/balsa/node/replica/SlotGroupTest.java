@@ -316,7 +316,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void an_unknown_outcome_is_told_to_writes_and_never_to_the_reads_between_them() {
+    void an_unknown_outcome_is_reported_to_writes_and_never_to_the_reads_between_them() {
         onLoop(() -> {
             write("SET", "a", "1");
             read(true, "GET", "a");
@@ -414,7 +414,7 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
-    void a_full_group_names_keys_to_evict_ahead_of_the_write_that_needs_room() {
+    void a_full_group_names_keys_to_evict_ahead_of_the_write_that_needs_space() {
         eviction = eviction.with("maxmemory-policy", "allkeys-random");
         onLoop(group::evictionChanged);
         onLoop(() -> {

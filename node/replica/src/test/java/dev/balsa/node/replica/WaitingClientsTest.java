@@ -40,13 +40,15 @@ class WaitingClientsTest extends LoopSteps {
     private Path directory;
 
     private EntryRunner runner(ReplicaState of) {
-        return new EntryRunner(of, new LongReplies(loop), (request, args, nanos) -> {}, () -> nanos.addAndGet(1_000_000));
+        return new EntryRunner(of, new LongReplies(loop), (request, args, nanos) -> {},
+                () -> nanos.addAndGet(1_000_000));
     }
 
     @BeforeEach
     void lead() {
         SlotGroupConfig config =
-                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 3, 1 << 20, () -> 1 << 30, 1 << 30, false);
+                new SlotGroupConfig(16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 3, 1 << 20, () ->
+                        1 << 30, 1 << 30, false);
         EntryRunner runner = runner(state);
         group = new SlotGroup("g0", config, loop, new Surroundings(wallMillis::get), runner, 42);
         lead(group);
@@ -108,7 +110,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void a_deadline_moves_log_time_without_anybody_writing() {
+    void a_timeout_moves_log_time_without_anybody_writing() {
         ask("waits", "BLPOP", "k", "0.02");
         commit();
         assertThat(raft.proposed).isEmpty();
@@ -205,7 +207,7 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
-    void the_digest_tells_who_waits() {
+    void the_digest_reports_who_waits() {
         DataDigest before = digest(state);
         ask("waits", "BLPOP", "k", "0");
         commit();

@@ -40,7 +40,7 @@ class WatchedKeysTest {
     }
 
     @Test
-    void a_deadline_counts_when_log_time_passes_it_whether_the_key_was_removed_or_not() {
+    void a_ttl_counts_when_log_time_passes_it_whether_the_key_was_removed_or_not() {
         state.keyspace().time(1000, 1000);
         set(0, 1500);
         long id = watch(0);

@@ -109,7 +109,7 @@ public final class Administration implements AutoCloseable {
     }
 
     /**
-     * Called when the node has its front.
+     * Called when the node has its frontend.
      *
      * @param loop for the sampling of rates
      */

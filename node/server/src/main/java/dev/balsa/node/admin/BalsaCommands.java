@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** BALSA: what nodes, proxies and the command line ask each other. BALSA GROUP is the front's own. Immutable. */
+/** BALSA: what nodes, proxies and the command line ask each other. BALSA GROUP is the frontend's own. Immutable. */
 record BalsaCommands(NodeState node, Settings settings) {
     /** What is said of each group, in the order of its line in INFO. */
     private static final List<Metric<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()

@@ -36,7 +36,7 @@ final class HistoryRecorder implements AutoCloseable {
         this.slow = slow;
     }
 
-    /** Called when the node has its front. */
+    /** Called when the node has its frontend. */
     synchronized void start(ScheduledExecutorService loop) {
         timer = loop.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::tick),
                 0, 1, TimeUnit.SECONDS);

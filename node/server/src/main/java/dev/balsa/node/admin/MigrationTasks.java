@@ -72,7 +72,7 @@ final class MigrationTasks {
         List<Task> begun = new ArrayList<>();
         Map<ClusterMap.Group, SlotReport> shown = shown();
         BitSet taken = new BitSet();
-        shown.values().forEach(one -> one.orders().values().forEach(taken::or));
+        shown.values().forEach(one -> one.requests().values().forEach(taken::or));
         for (MigrationRequest request : policy) {
             if (taken.intersects(request.slots())) {
                 throw new IllegalStateException("some of these slots are on their way already: wait for the end, or"
@@ -86,7 +86,7 @@ final class MigrationTasks {
         try {
             for (Task task : begun) {
                 for (ClusterMap.Group source : shown.keySet()) {
-                    order(source, task.group(), task.request().slots());
+                    request(source, task.group(), task.request().slots());
                 }
             }
         } catch (IOException refused) {
@@ -117,10 +117,10 @@ final class MigrationTasks {
             throw new IllegalStateException("node " + node + " is drained and leads nothing. First: balsa cluster"
                     + " drain " + node + " --undo");
         }
-        return led.isPresent() ? led.get() : found(node);
+        return led.isPresent() ? led.get() : bootstrap(node);
     }
 
-    private ClusterMap.Group found(String node) throws IOException, InterruptedException {
+    private ClusterMap.Group bootstrap(String node) throws IOException, InterruptedException {
         ClusterMetadata state = metadata.readRetrying();
         ClusterMap map = metadata.map(state);
         List<String> initialMembers = new ArrayList<>(Placement.initialMembers(map, 1, state.groups().policy().spread(),
@@ -129,7 +129,8 @@ final class MigrationTasks {
             initialMembers.set(0, node);
         }
         ClusterSpec plan =
-                state.groups().found(map.groups().stream().map(ClusterMap.Group::id).toList(), List.of(initialMembers));
+                state.groups().bootstrap(map.groups().stream().map(ClusterMap.Group::id).toList(),
+                        List.of(initialMembers));
         if (!metadata.compareAndSet(plan)) {
             throw new IllegalStateException("somebody else changes the cluster now: try again");
         }
@@ -166,7 +167,7 @@ final class MigrationTasks {
         return node == null ? "" : node.id();
     }
 
-    private void order(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
+    private void request(ClusterMap.Group source, int target, BitSet slots) throws IOException, InterruptedException {
         if (source.id() != target && !slots.isEmpty()) {
             cluster.requestMigration(source, target, slots);
         }
@@ -188,7 +189,7 @@ final class MigrationTasks {
         BitSet missing = (BitSet) task.request().slots().clone();
         for (Map<ClusterMap.Group, SlotReport> look : looks) {
             look.forEach((group, shown) -> missing.andNot(group.id() == task.group() ? shown.held()
-                    : shown.orders().getOrDefault(task.group(), new BitSet())));
+                    : shown.requests().getOrDefault(task.group(), new BitSet())));
         }
         if (!missing.isEmpty()) {
             return task.ended(State.CANCELLED);
@@ -211,7 +212,7 @@ final class MigrationTasks {
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
         for (Map.Entry<ClusterMap.Group, SlotReport> source : shown().entrySet()) {
             for (Task task : unwanted) {
-                if (source.getValue().orders().containsKey(task.group())) {
+                if (source.getValue().requests().containsKey(task.group())) {
                     cluster.call(source.getKey().id(),
                             InternalCommand.SLOTS.words("CANCEL", task.group(), Slots.text(task.request().slots())));
                 }

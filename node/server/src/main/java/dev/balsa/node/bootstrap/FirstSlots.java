@@ -10,7 +10,7 @@ import java.util.List;
  * The slots that groups had before any had moved. A log does not say which they were, and a replica that applies it
  * from its beginning must know: a script fails at a key of another group, and must fail or not as it did then.
  *
- * @param groups how many the cluster was founded with; 0: not known
+ * @param groups how many the cluster was bootstrapped with; 0: not known
  */
 public record FirstSlots(int groups) {
     private static NumberFile file(Path directory) {

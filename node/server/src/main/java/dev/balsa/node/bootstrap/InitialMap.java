@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a configuration from hiding keys: a group looks for a key only in its own slots, so a directory must be started
- * with the groups that it was founded with. They stand in its {@link MapFile}. A directory of an older version has
+ * with the groups that it was bootstrapped with. They stand in its {@link MapFile}. A directory of an older version has
  * none; there the slots in which each group has keys tell. Used by the main thread.
  */
 public final class InitialMap {
@@ -63,14 +63,14 @@ public final class InitialMap {
     }
 
     /**
-     * Whether the group was founded and its directory here is gone. Then the other members have its data, and this one
-     * must not found it anew with them.
+     * Whether the group was bootstrapped and its directory here is gone. Then the other members have its data, and this
+     * one must not found it anew with them.
      */
     public boolean isLost(int group) {
         return missing.contains(group);
     }
 
-    /** Writes the map down if it is not there yet. Comes when every group is led, and so founded. */
+    /** Writes the map down if it is not there yet. Comes when every group is led, and so bootstrapped. */
     public void keep() throws IOException {
         if (toWrite) {
             MapFile.write(directory, new MapFile.Content(desired.epoch(), List.of(), desired.groups()));

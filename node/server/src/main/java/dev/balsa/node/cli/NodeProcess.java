@@ -67,7 +67,7 @@ final class NodeProcess {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        // Whoever waits for this service waits for the front.
+        // Whoever waits for this service waits for the frontend.
         builder.environment().remove("NOTIFY_SOCKET");
         Process started = builder.start();
         process = started;

@@ -75,7 +75,7 @@ final class UpFiles implements AutoCloseable {
             options = options.withNodes(found > 0 && holdsData() ? found : NODES);
         }
         if (options.groups() == UpOptions.AS_BOOTSTRAPPED) {
-            // With one, no keys are borrowed, and a SET is cheapest.
+            // One group needs no cross-group transactions, and makes a SET cheapest.
             options = options.withGroups(found > 0 && holdsData() ? groups() : 1);
         }
         if (found == 0 || !holdsData() && (found != options.nodes() || !fits())) {
@@ -83,7 +83,7 @@ final class UpFiles implements AutoCloseable {
             for (int i = found; i >= 1; i--) {
                 Files.delete(config(i));
             }
-            found();
+            bootstrap();
         } else {
             checkFits(found);
         }
@@ -100,7 +100,7 @@ final class UpFiles implements AutoCloseable {
                 .anyMatch(i -> Files.exists(options.nodeDirectory(i).resolve(NodeIdentity.FILE)));
     }
 
-    private void found() throws IOException {
+    private void bootstrap() throws IOException {
         List<String> members = new ArrayList<>();
         List<String> ids = new ArrayList<>();
         byte[] random = new byte[32];
@@ -109,7 +109,8 @@ final class UpFiles implements AutoCloseable {
         PortRange outgoing = PortRange.outgoing();
         for (int i = 1; i <= options.nodes(); i++) {
             ids.add(NodeIdentity.random());
-            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
+            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i),
+                    options.raftPort(i, outgoing)));
         }
         if (options.tls()) {
             makeCertificates();
@@ -149,7 +150,7 @@ final class UpFiles implements AutoCloseable {
     }
 
     /**
-     * One certificate for all nodes and the front, and one for clients; the authority's key is forgotten. Who has
+     * One certificate for all nodes and the frontend, and one for clients; the authority's key is forgotten. Who has
      * certificates of his own puts them there before.
      */
     private void makeCertificates() throws IOException {
@@ -214,7 +215,7 @@ final class UpFiles implements AutoCloseable {
     }
 
     /**
-     * The cluster goes to other ports: the lines of its configurations that name those which {@link #found} gave it are
+     * The cluster goes to other ports: the lines of its configurations that name those which {@link #bootstrap} set are
      * changed, and nothing else. The first node's is the last, so that what was not finished is done again.
      */
     private void move() throws IOException {
@@ -266,7 +267,8 @@ final class UpFiles implements AutoCloseable {
         PortRange outgoing = PortRange.outgoing();
         for (int i = found + 1; i <= options.nodes(); i++) {
             ids.add(NodeIdentity.random());
-            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i), options.raftPort(i, outgoing)));
+            members.add(line(ids.getLast(), options.plainPort(i), options.clusterPort(i),
+                    options.raftPort(i, outgoing)));
         }
         for (int i = options.nodes(); i > found; i--) {
             int number = i;
@@ -280,7 +282,7 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
-    /** The front's. */
+    /** The frontend's. */
     private static int port(NodeConfig first) {
         return first.members().isEmpty() ? 0 : first.members().getFirst().port() - 1;
     }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param nodes {@link #AS_BOOTSTRAPPED}: as many as the directory has, three in a new one
  * @param groups {@link #AS_BOOTSTRAPPED}: as many as the directory has, one in a new one
- * @param port of the front; the nodes' ports follow from it
+ * @param port of the frontend; the nodes' ports follow from it
  * @param directory absolute
  * @param tls whether a new cluster speaks TLS, and nothing else
  * @param restart whether a node that died is started again
@@ -51,7 +51,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return port + distance + i;
     }
 
-    /** Port for probes and metrics of node {@code i}; 0: of the front. */
+    /** Port for probes and metrics of node {@code i}; 0: of the frontend. */
     int httpPort(int i) {
         return port + HTTP_DISTANCE + i;
     }

@@ -3,6 +3,8 @@ package dev.balsa.node.client;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.PrettyPrinter;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -10,6 +12,7 @@ import com.fasterxml.jackson.core.util.Separators;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,19 +35,20 @@ public final class Json {
     }
 
     public static String line(Object value) {
-        return write(value, null);
+        return write(value, null, new UnicodeEscapes());
     }
 
     static String indented(Object value) {
         DefaultIndenter lines = new DefaultIndenter("  ", "\n");
         Separators separators = Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("").withArrayEmptySeparator("");
-        return write(value, new DefaultPrettyPrinter(separators).withObjectIndenter(lines).withArrayIndenter(lines));
+        return write(value, new DefaultPrettyPrinter(separators).withObjectIndenter(lines).withArrayIndenter(lines),
+                null);
     }
 
-    private static String write(Object value, @Nullable PrettyPrinter layout) {
+    private static String write(Object value, @Nullable PrettyPrinter layout, @Nullable CharacterEscapes escapes) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text).setPrettyPrinter(layout)) {
+        try (JsonGenerator json = FACTORY.createGenerator(text).setPrettyPrinter(layout).setCharacterEscapes(escapes)) {
             writeValue(json, value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -70,6 +74,21 @@ public final class Json {
                 json.writeEndArray();
             }
             case null, default -> json.writeObject(value);
+        }
+    }
+
+    /** Writes every control character by its code, as the released change feed does. */
+    private static final class UnicodeEscapes extends CharacterEscapes {
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            int[] codes = standardAsciiEscapesForJSON();
+            Arrays.fill(codes, 0, ' ', ESCAPE_STANDARD);
+            return codes;
+        }
+
+        @Override
+        public @Nullable SerializableString getEscapeSequence(int character) {
+            return null;
         }
     }
 }

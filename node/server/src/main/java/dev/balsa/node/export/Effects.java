@@ -140,7 +140,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    /** No other server has keys on loan: each group tells what is left under its own. */
+    /** Redis has no cross-group transactions, so each group emits the final values of its own keys. */
     private void runCrossGroup(Command command, Call call) throws IOException {
         Set<RemoteKeys.Place> changed = call.state().transactions().remoteKeys().changed();
         changed.clear(); // A step that comes too late changes nothing.

@@ -40,7 +40,7 @@ public final class SlotsUsed {
     }
 
     /**
-     * Reads snapshot and log; a replica without log waits to be founded.
+     * Reads snapshot and log; a replica without log waits to be bootstrapped.
      *
      * @param group directory of the replica, e.g. {@code DIR/g0}
      * @throws IOException if they cannot be read

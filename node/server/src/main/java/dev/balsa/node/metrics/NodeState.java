@@ -44,7 +44,7 @@ public interface NodeState extends TopologyView {
     /** Ids of the members of a group, as the replica here knows them; of one that is not in the map its address. */
     List<String> members(int group);
 
-    /** What operators wish of nodes and groups. */
+    /** Returns the operators' preferences for leaders and replicas. */
     PlacementPolicy policy();
 
     /** What this node may write. */
@@ -56,7 +56,7 @@ public interface NodeState extends TopologyView {
     /** What the groups led here do about their slots, a sentence for each that does something. */
     List<String> moves();
 
-    /** What the balance by load does next, or why nothing; empty unless the first group is led here. */
+    /** What the balance by load does next, or why nothing; empty unless the metadata group is led here. */
     String balance();
 
     /** Whether a replica here has long had entries that it has not applied. */
@@ -97,9 +97,7 @@ public interface NodeState extends TopologyView {
      */
     CompletableFuture<Boolean> transferAll(@Nullable String nodeId);
 
-    /**
-     * Ends the process: hands over leadership (unless {@code now}), then closes everything. Returns at once.
-     */
+    /** Ends the process: hands over leadership (unless {@code now}), then closes everything. Returns at once. */
     void shutdown(boolean now);
 
     /**

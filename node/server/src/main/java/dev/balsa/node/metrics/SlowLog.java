@@ -99,7 +99,7 @@ public final class SlowLog {
         }
     }
 
-    /** What a front sends ahead of a script for a user who may not everything: {@code BALSA AS user rights}. */
+    /** What a frontend sends ahead of a script for a user who may not everything: {@code BALSA AS user rights}. */
     private static int first(Args args) {
         boolean along = args.count() > RIGHTS_WORDS && (InternalCommand.AS_USER.is(args)
                 || InternalCommand.AS_USER_READ.is(args));

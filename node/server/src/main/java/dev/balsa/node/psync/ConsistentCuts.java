@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * If no answer differs, every write that somebody was told of by the moment is before these indexes, and nothing that
  * came later is. Under load that needs writes to be held from the first question to the second.
  *
- * A command with keys of several groups may have run at its home while a lender still has the old values. Then writes
+ * A cross-group command may have committed in its coordinator while a participant has the old values. Then writes
  * go on for an instant, all but further such commands, and the leaders are asked anew.
  */
 

@@ -35,7 +35,7 @@ final class WriteHold {
      * Where a group stands.
      *
      * @param index its newest one
-     * @param prepared commands that have borrowed there
+     * @param prepared the transactions that hold locks there
      * @param committed commands that have run there with keys of others
      */
     record Position(int group, long index, Set<Long> prepared, Set<Long> committed) {}

@@ -110,7 +110,7 @@ class RedisDataTest {
 
     /** Redis deletes what died by a command of its own, and until then goes on with the value. */
     @Test
-    void nothing_dies_of_a_deadline_before_the_end() throws IOException {
+    void nothing_expires_before_the_end() throws IOException {
         Path file = write("appendonly.aof", "SET a 5 PXAT 1000", "INCR a", "PERSIST a", "SET b 1", "PEXPIREAT b 1000",
                 "SET c 1 PXAT 1000", "RENAME c d", "PEXPIREAT d 9999999999999",
                 "XADD s 5-5 f v", "XGROUP CREATE s g 0", "PEXPIREAT s 1000",
@@ -126,7 +126,7 @@ class RedisDataTest {
 
     @Test
     void more_databases_than_there_are_is_said_before_anything_else() throws IOException {
-        try (Staging staging = Staging.load(RedisData.at(resource("32-databases.rdb")), new Heard())) {
+        try (Staging staging = Staging.load(RedisData.at(resource("32-databases.rdb")), new Recorded())) {
             assertThatThrownBy(() -> staging.fitsInto(16)).hasMessageContaining("database 31")
                     .hasMessageContaining("'databases 32'");
             staging.fitsInto(32);
@@ -137,7 +137,7 @@ class RedisDataTest {
     private Map<String, String> keys(RedisData data) throws IOException {
         odd.clear();
         TreeMap<String, String> keys = new TreeMap<>();
-        try (Staging staging = Staging.load(data, new Heard())) {
+        try (Staging staging = Staging.load(data, new Recorded())) {
             staging.forEach((database, entry) -> keys.put(
                     database + " " + text(entry, entry.keyOffset(), entry.keyLength()), value(entry)));
         }
@@ -177,7 +177,7 @@ class RedisDataTest {
         }
     }
 
-    private final class Heard implements RedisData.Listener {
+    private final class Recorded implements RedisData.Listener {
         @Override
         public void odd(String line) {
             odd.add(line);

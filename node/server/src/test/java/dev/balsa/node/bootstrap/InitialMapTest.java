@@ -52,7 +52,7 @@ class InitialMapTest {
     }
 
     @Test
-    void without_a_map_the_keys_tell() throws Exception {
+    void without_a_map_the_keys_report() throws Exception {
         makeGroups(3);
         // Never written to: whatever the configuration says.
         check(3, Map.of());

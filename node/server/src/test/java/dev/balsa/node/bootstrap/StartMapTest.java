@@ -46,7 +46,7 @@ class StartMapTest {
     }
 
     @Test
-    void a_leader_that_was_heard_of_before_its_node_is_known_when_the_map_names_it() {
+    void a_leader_that_was_announced_before_its_node_is_known_when_the_map_names_it() {
         LeaderTable leaders = new LeaderTable(map(1, SELF));
         leaders.onLeader(0, 7, "hostb:16379");
         assertThat(leaders.leader(0)).isNull();

@@ -41,7 +41,7 @@ class BackupCommandTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void a_backup_is_one_moment_of_all_groups_and_goes_into_any_cluster(int groups) throws Exception {
+    void a_backup_is_one_instant_of_all_groups_and_goes_into_any_cluster(int groups) throws Exception {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
         AtomicBoolean end = new AtomicBoolean();
@@ -106,7 +106,7 @@ class BackupCommandTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void what_was_flushed_comes_back_as_it_was_a_moment_before(int groups) throws Exception {
+    void what_was_flushed_comes_back_as_it_was_a_instant_before(int groups) throws Exception {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")), "--groups", "" + groups);
         String address = "127.0.0.1:" + node.port();
@@ -177,7 +177,7 @@ class BackupCommandTest {
     }
 
     @Test
-    void a_node_that_keeps_them_by_itself_tells_of_them_and_writes_one_when_asked() throws Exception {
+    void a_node_that_keeps_them_by_itself_reports_them_and_writes_one_when_asked() throws Exception {
         String place = directory.resolve("backups").toString();
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")));
         try (RespClient client = node.connect()) {

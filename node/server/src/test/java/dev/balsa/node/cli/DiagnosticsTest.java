@@ -293,7 +293,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void no_key_is_removed_for_its_deadline_while_writes_are_paused() throws IOException {
+    void no_key_is_removed_for_its_ttl_while_writes_are_paused() throws IOException {
         client.call("MULTI");
         client.call("SET a 1 PX 10");
         client.call("CLIENT PAUSE 100000 WRITE");
@@ -305,7 +305,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void without_active_expiry_a_dead_key_goes_when_it_is_met() throws IOException {
+    void without_active_expiry_a_expired_key_goes_when_it_is_met() throws IOException {
         client.call("DEBUG SET-ACTIVE-EXPIRE 0");
         client.call("SET a 1 PX 1");
         Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(client.call("GET a")).isEqualTo("$-1"));
@@ -326,7 +326,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_keeps_a_copy_hears_that_its_key_was_evicted_before_its_next_reply() throws IOException {
+    void who_keeps_a_copy_learns_that_its_key_was_evicted_before_its_next_reply() throws IOException {
         client.call("HELLO 3");
         client.call("CLIENT TRACKING ON");
         client.call("SET goes 1 EX 10000");
@@ -371,7 +371,7 @@ class DiagnosticsTest {
     }
 
     @Test
-    void who_waits_hears_of_what_its_own_command_has_changed_after_the_reply() throws IOException {
+    void who_waits_learns_of_what_its_own_command_has_changed_after_the_reply() throws IOException {
         RawClient waiting = connect();
         waiting.call("HELLO 3");
         waiting.call("CLIENT TRACKING ON");

@@ -60,7 +60,7 @@ class DumpTest {
     }
 
     @Test
-    void save_points_and_shutdown_write_it_too_and_a_failure_is_told() throws Exception {
+    void save_points_and_shutdown_write_it_too_and_a_failure_is_reported() throws Exception {
         Path dump = directory.resolve("backup.rdb");
         int port = start("--dbfilename", "backup.rdb", "--save", "1 2");
         try (RespClient client = connect(port)) {

@@ -64,14 +64,14 @@ class LogCommandTest {
     }
 
     @Test
-    void a_deadline_that_had_passed_when_it_was_given_is_the_del_that_it_was() throws Exception {
+    void a_ttl_that_had_passed_when_it_was_given_is_the_del_that_it_was() throws Exception {
         log(entry(start, "SET a 1", "EXPIRE a -1", "INCR a", "SET b 1 PXAT 5", "SET a 2 NX PXAT 5",
                 "EXPIRE a 0 GT", "EXPIREAT a 1 XX", "GETEX a EXAT 1", "EXPIRE missing -1"));
         assertThat(exported()).containsExactly("SELECT 0", "SET a 1", "DEL a", "INCR a", "DEL a");
     }
 
     @Test
-    void relative_times_become_moments_and_keep_their_conditions() throws Exception {
+    void relative_times_become_instants_and_keep_their_conditions() throws Exception {
         log(entry(start, "SET a 1 XX EX 9 GET", "set a 1 ex 5 ex 9 nx", "SETEX b 9 v", "PSETEX b 9 v",
                 "EXPIRE a 100 GT", "PEXPIRE a 100000 NX", "EXPIREAT a " + (start / 1000 + 50) + " LT",
                 "GETEX a PX 20", "GETEX a PERSIST", "GETEX a", "SET a 2 KEEPTTL"));
@@ -107,7 +107,7 @@ class LogCommandTest {
     }
 
     @Test
-    void what_is_chance_or_unknown_to_redis_is_exported_as_what_it_left() throws Exception {
+    void what_is_random_or_unknown_to_redis_is_exported_as_what_it_left() throws Exception {
         RedisServer.require();
         log(entry(start, "SADD s 1 2 3 4 5 6 7 8", "SPOP s 3", "XADD x MAXLEN ~ 9 * f v", "XADD x * f w",
                 "SADD gone a", "SPOP gone", "SET v 1", "DELEX v IFEQ 1", "RPUSH l a b"),
@@ -140,11 +140,13 @@ class LogCommandTest {
     @Test
     void a_script_is_exported_as_what_its_commands_did() throws Exception {
         RedisServer.require();
-        log(entry(start, "EVAL redis.call('SET',KEYS[1],ARGV[1]);redis.call('SADD','s',1,2,3,4);redis.call('SPOP','s',2);"
+        log(entry(start,
+                "EVAL redis.call('SET',KEYS[1],ARGV[1]);redis.call('SADD','s',1,2,3,4);redis.call('SPOP','s',2);"
                         + "redis.call('XADD','x','*','f','v');redis.pcall('INCR','s');return(redis.call('GET','a')) 1 a v",
                 "EVAL return(redis.call('GET','a')) 0", "EVAL error('x') 0",
                 "BALSA AS bob +@all~b* EVAL redis.pcall('SET','a','w') 0", "SCRIPT LOAD return(1)"));
-        assertThat(exported()).startsWith("MULTI", "SELECT 0", "SET a v", "SADD s 1 2 3 4").contains("XADD x " + start + "-0 f v")
+        assertThat(exported()).startsWith("MULTI", "SELECT 0", "SET a v", "SADD s 1 2 3 4")
+                .contains("XADD x " + start + "-0 f v")
                 .endsWith("EXEC", "SCRIPT LOAD return(1)").doesNotContain("SET a w");
         try (RespClient redis = redis()) {
             assertThat(number(redis, "SCARD", "s")).isEqualTo(2);

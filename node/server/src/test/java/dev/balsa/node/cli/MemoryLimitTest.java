@@ -24,7 +24,7 @@ class MemoryLimitTest {
     }
 
     @Test
-    void a_container_that_is_too_small_is_told_how_much_is_needed() {
+    void a_container_that_is_too_small_learns_how_much_is_needed() {
         assertThatThrownBy(() -> MemoryLimit.directives(256, 64)).isInstanceOf(UserError.class)
                 .hasMessageContainingAll("256 MB", "needs", "--memory");
     }

@@ -119,7 +119,7 @@ class PrometheusTest {
             ask(plain, "SET", "a", "b");
             ask(plain, "GET", "a");
         }
-        figuresAreThoseRecorded();
+        metricsAreThoseRecorded();
         scrape();
         stop(0);
         stop(1);
@@ -128,11 +128,11 @@ class PrometheusTest {
         assertThat(get(httpPorts.get(2), "/metrics")).contains("\nbalsa_group_has_leader{group=\"0\"} 0\n");
     }
 
-    private void figuresAreThoseRecorded() throws Exception {
+    private void metricsAreThoseRecorded() throws Exception {
         for (int i = 0; i < ports.size(); i++) {
             try (RespClient client = connect(ports.get(i))) {
                 if (info(client, "replication").contains("role:master")) {
-                    figuresAreThoseRecorded(client, httpPorts.get(i));
+                    metricsAreThoseRecorded(client, httpPorts.get(i));
                 } else {
                     RecordedMetrics.check("info-replica", RecordedMetrics.info(info(client, "replication")));
                     assertThat(get(httpPorts.get(i), "/metrics")).contains("\nredis_master_link_up 1\n");
@@ -141,7 +141,7 @@ class PrometheusTest {
         }
     }
 
-    private void figuresAreThoseRecorded(RespClient leader, int http) throws Exception {
+    private void metricsAreThoseRecorded(RespClient leader, int http) throws Exception {
         ask(leader, "GET");
         // What the leader knows of others may be a moment old.
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->

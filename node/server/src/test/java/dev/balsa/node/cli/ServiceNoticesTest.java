@@ -20,7 +20,7 @@ class ServiceNoticesTest {
     private Path directory;
 
     @Test
-    void systemd_hears_when_clients_are_served() throws Exception {
+    void systemd_learns_when_clients_are_served() throws Exception {
         assumeTrue(Epoll.isAvailable());
         String address = directory.resolve("notify").toString();
         Socket systemd = Socket.newSocketDomainDgram();

@@ -104,7 +104,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void nodes_are_lines_that_tell_masters_from_replicas() {
+    void nodes_are_lines_that_distinguish_masters_from_replicas() {
         leaders.onLeader(0, 3, "10.0.0.1:16379");
         leaders.onLeader(1, 4, "10.0.0.1:16379");
         leaders.onLeader(2, 4, "10.0.0.2:16379");

@@ -31,10 +31,14 @@ class TrackingDifferentialTest {
     private static final int STEPS = Integer.getInteger("balsa.requests", 6_000);
     private static final String[] KEYS = {"a", "a1", "a2", "b", "b1", "c", "l", "h"};
     private static final String[] PREFIXES = {"a", "a1", "b", "c", "x"};
-    private static final String[] READS = {"GET K", "MGET K K K", "EXISTS K K", "STRLEN K", "TYPE K", "SISMEMBER s m", "LRANGE l 0 -1",
-        "LLEN l", "HGETALL h", "HGET h f", "BITCOUNT K", "EVAL return(redis.call('get',KEYS[1])) 1 b1", "GETRANGE K 0 1", "DBSIZE", "SMEMBERS s"};
-    private static final String[] WRITES = {"SET K v", "MSET K v K v K v", "DEL K K", "UNLINK K", "INCR K", "APPEND K x",
-        "EXPIRE K 1000", "PERSIST K", "RENAME K K", "COPY K K REPLACE", "RPUSH l x", "LPOP l", "LTRIM l 0 -2", "HSET h f V",
+    private static final String[] READS = {"GET K", "MGET K K K", "EXISTS K K", "STRLEN K", "TYPE K", "SISMEMBER s m",
+            "LRANGE l 0 -1",
+        "LLEN l", "HGETALL h", "HGET h f", "BITCOUNT K", "EVAL return(redis.call('get',KEYS[1])) 1 b1",
+                "GETRANGE K 0 1", "DBSIZE", "SMEMBERS s"};
+    private static final String[] WRITES = {"SET K v", "MSET K v K v K v", "DEL K K", "UNLINK K", "INCR K",
+            "APPEND K x",
+        "EXPIRE K 1000", "PERSIST K", "RENAME K K", "COPY K K REPLACE", "RPUSH l x", "LPOP l", "LTRIM l 0 -2",
+                "HSET h f V",
         "HDEL h f", "SETNX K v", "GETSET K v", "GETDEL K", "SET K v GET", "LSET l 0 x", "SETRANGE K 1 x", "TOUCH K",
         "SADD s m", "SREM s m", "GETEX K EX 1000", "SORT l ALPHA STORE l2", "LMOVE l l2 LEFT RIGHT"};
     private static final String[] MODES = {"BCAST", "OPTIN", "OPTOUT", "NOLOOP"};
@@ -77,7 +81,7 @@ class TrackingDifferentialTest {
     }
 
     @Test
-    void random_readers_and_writers_are_told_what_redis_tells_them() throws Exception {
+    void random_readers_and_writers_receive_what_redis_sends() throws Exception {
         long seed = Seed.of(TrackingDifferentialTest.class);
         random = new Random(seed);
         compare(LISTENER, List.of(List.of("SUBSCRIBE", "__redis__:invalidate")));
@@ -98,7 +102,7 @@ class TrackingDifferentialTest {
     }
 
     @Test
-    void of_too_many_keys_the_oldest_are_forgotten_and_their_readers_told() throws Exception {
+    void of_too_many_keys_the_oldest_are_forgotten_and_their_readers_notified() throws Exception {
         RespConnection reader = ours.get(1);
         ours.get(0).call("CONFIG", "SET", "tracking-table-max-keys", "3");
         reader.call("HELLO", "3");
@@ -109,12 +113,13 @@ class TrackingDifferentialTest {
         reader.send(List.of("PING", "end"));
         assertThat(until(reader, "end")).containsExactlyInAnyOrder("Nil[type=_]", "Nil[type=_]", "Nil[type=_]",
                 "Nil[type=_]", "Nil[type=_]", invalidated("k1"), invalidated("k2"));
-        assertThat(ours.get(0).call("INFO", "stats").toString()).contains("tracking_total_keys:3", "tracking_total_items:3");
+        assertThat(ours.get(0).call("INFO", "stats").toString())
+                .contains("tracking_total_keys:3", "tracking_total_items:3");
         assertThat(ours.get(0).call("INFO", "clients").toString()).contains("tracking_clients:1");
     }
 
     @Test
-    void an_expired_key_is_told() throws Exception {
+    void an_expired_key_is_reported() throws Exception {
         for (List<RespConnection> server : List.of(ours, theirs)) {
             RespConnection reader = server.get(1);
             reader.call("HELLO", "3");
@@ -133,7 +138,7 @@ class TrackingDifferentialTest {
     }
 
     @Test
-    void a_redirection_to_a_client_that_is_gone_is_told() throws Exception {
+    void a_redirection_to_a_client_that_is_gone_is_notified() throws Exception {
         for (List<RespConnection> server : List.of(ours, theirs)) {
             RespConnection reader = server.get(1);
             long gone = ((Reply.Whole) server.get(2).call("CLIENT", "ID")).value();
@@ -141,17 +146,19 @@ class TrackingDifferentialTest {
             reader.call("CLIENT", "TRACKING", "ON", "REDIRECT", "" + gone);
             reader.call("GET", "k");
             server.get(2).close();
-            Awaitility.await().until(() -> !server.get(0).call("CLIENT", "LIST").toString().contains("id=" + gone + " "));
+            Awaitility.await().until(() -> !server.get(0).call("CLIENT", "LIST").toString()
+                    .contains("id=" + gone + " "));
             server.get(0).call("SET", "k", "1");
             assertThat(reader.receive().toString())
-                    .isEqualTo("Elements[type=>, items=[Bulk[bytes=tracking-redir-broken], Whole[value=" + gone + "]]]");
+                    .isEqualTo("Elements[type=>, items=[Bulk[bytes=tracking-redir-broken], Whole[value=" + gone
+                            + "]]]");
             assertThat(reader.call("CLIENT", "TRACKINGINFO").toString()).contains("broken_redirect");
             assertThat(server.get(0).call("CLIENT", "LIST").toString()).contains("flags=tR ");
         }
     }
 
     @Test
-    void who_sends_many_requests_at_once_hears_of_a_change_after_the_reply_that_it_makes_void() throws Exception {
+    void who_sends_many_requests_at_once_learns_of_a_change_after_the_reply_that_it_makes_void() throws Exception {
         RespConnection reader = ours.get(1);
         reader.call("HELLO", "3");
         reader.call("CLIENT", "TRACKING", "ON");
@@ -164,7 +171,8 @@ class TrackingDifferentialTest {
         reader.send(List.of("PING", "end"));
         String kept = "nothing";
         for (Reply reply = reader.receive(); !reply.toString().contains("=end]"); reply = reader.receive()) {
-            kept = reply instanceof Reply.Bulk(String value) ? value : reply instanceof Reply.Elements ? "nothing" : kept;
+            kept = reply instanceof Reply.Bulk(String value) ? value : reply instanceof Reply.Elements ? "nothing"
+                    : kept;
         }
         for (int i = 0; i < 200; i++) {
             ours.get(2).receive();

@@ -21,7 +21,7 @@ class SettingsTest {
     private final Settings settings = NodeConfig.load(null, List.of()).settings();
 
     @Test
-    void several_are_set_together_and_heard_by_those_who_act_on_them() {
+    void several_are_set_together_and_received_by_those_who_act_on_them() {
         List<String> heard = new ArrayList<>();
         settings.onChange("timeout", value -> {
             heard.add(value);

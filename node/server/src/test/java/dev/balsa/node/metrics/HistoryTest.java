@@ -22,7 +22,7 @@ class HistoryTest {
         history.take(seconds * 1_000, figures);
     }
 
-    private String told(long seconds) {
+    private String reported(long seconds) {
         RespWriter out = new RespWriter(1024);
         history.write(out, seconds);
         return RespReply.parse(out.copy()).toString().replace("(integer) ", "").replaceAll("[\"\\[\\],]", "");
@@ -34,16 +34,16 @@ class HistoryTest {
         take(1_005, 150, 2);
         take(1_010, 40, 3);
         take(1_020, 140, 4);
-        assertThat(told(3_600)).contains("step 5", "last 1020", "requests 20 0 -1 10", "clients 2 3 -1 4");
-        assertThat(told(5)).contains("requests 10", "clients 4");
+        assertThat(reported(3_600)).contains("step 5", "last 1020", "requests 20 0 -1 10", "clients 2 3 -1 4");
+        assertThat(reported(5)).contains("requests 10", "clients 4");
     }
 
     @Test
-    void more_than_an_hour_is_told_by_means_and_an_hour_is_all_that_is_kept_exactly() {
+    void more_than_an_hour_is_reported_by_means_and_an_hour_is_all_that_is_kept_exactly() {
         for (int i = 0; i <= 1_000; i++) {
             take(120_000 + 5L * i, 10L * i, i % 2 == 0 ? 0 : 10);
         }
-        assertThat(told(86_400)).contains("step 120", "requests 2 2 2");
+        assertThat(reported(86_400)).contains("step 120", "requests 2 2 2");
         RespWriter out = new RespWriter(1024);
         history.write(out, 3_600);
         String points = new String(out.array(), 0, out.length(), StandardCharsets.US_ASCII);

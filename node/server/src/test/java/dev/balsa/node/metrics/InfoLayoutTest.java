@@ -21,19 +21,20 @@ class InfoLayoutTest {
     }
 
     @Test
-    void figures_without_a_place_come_last_in_their_section() {
+    void metrics_without_a_place_come_last_in_their_section() {
         add("Clients", "new_one");
         List.of("total_blocking_keys_on_nokey", "total_blocking_keys", "tracking_clients", "blocked_clients",
                 "maxclients", "connected_clients")
                 .forEach(field -> add("Clients", field));
         assertThat(names(InfoLayout.section("Clients", table))).containsExactly("connected_clients",
-                "cluster_connections", "maxclients", "client_recent_max_input_buffer", "client_recent_max_output_buffer",
+                "cluster_connections", "maxclients", "client_recent_max_input_buffer",
+                "client_recent_max_output_buffer",
                 "blocked_clients", "tracking_clients", "clients_in_timeout_table",
                 "total_blocking_keys", "total_blocking_keys_on_nokey", "new_one");
     }
 
     @Test
-    void a_place_without_its_figure_and_two_figures_of_one_name_are_mistakes() {
+    void a_place_without_its_metric_and_two_metrics_of_one_name_are_mistakes() {
         assertThatThrownBy(() -> InfoLayout.section("CPU", table)).hasMessageContaining("used_cpu_sys");
         add("Modules", "twice");
         add("Modules", "twice");

@@ -32,32 +32,33 @@ class SlowRequestsTest {
         slow.ran(new Arrived(args, arrivedMillis * MILLI), args, MILLI, endedMillis * MILLI, times);
     }
 
-    private String told() {
+    private String reported() {
         RespWriter out = new RespWriter(256);
         slow.write(out, 10);
         return RespReply.parse(out.copy()).toString().replace("(integer) ", "").replaceAll("[\"\\[\\],]", "");
     }
 
     @Test
-    void what_is_slow_from_arrival_to_reply_is_told_with_its_steps() {
+    void what_is_slow_from_arrival_to_reply_is_reported_with_its_steps() {
         slow.thresholdMillis(10);
         ran("quick", 1_000, 1_009);
         ran("slow", 1_000, 1_030);
-        assertThat(told()).doesNotContain("quick").contains("999970 30000", "queue 29000", "run 1000",
+        assertThat(reported()).doesNotContain("quick").contains("999970 30000", "queue 29000", "run 1000",
                 "GET slow 10.0.0.1:5 me 0");
     }
 
     @Test
-    void those_that_are_slow_together_are_told_once() {
+    void those_that_are_slow_together_are_reported_once() {
         slow.thresholdMillis(10);
         for (int i = 0; i < 5; i++) {
             ran("together" + i, 1_000, 1_030 + i);
         }
         ran("later", 1_030, 1_050);
-        assertThat(told()).contains("together0 10.0.0.1:5 me 4", "later 10.0.0.1:5 me 0").doesNotContain("together1");
+        assertThat(reported()).contains("together0 10.0.0.1:5 me 4", "later 10.0.0.1:5 me 0")
+                .doesNotContain("together1");
         slow.thresholdMillis(0);
         ran("never", 1_030, 9_000);
-        assertThat(told()).doesNotContain("never");
+        assertThat(reported()).doesNotContain("never");
     }
 
     @Test

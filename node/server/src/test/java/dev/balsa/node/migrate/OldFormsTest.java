@@ -25,7 +25,7 @@ class OldFormsTest {
         "RESTORE k 10 x absttl, RESTORE k 10 x absttl",
         "INCR k, INCR k"
     })
-    void a_span_becomes_a_moment(String sent, String taken) {
+    void a_span_becomes_a_instant(String sent, String taken) {
         Args command = Args.of(sent.split(" "));
         Args dated = OldForms.dated(command.text(0), command, () -> 5_000);
         StringBuilder text = new StringBuilder(dated.text(0));

@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Which members a group is to have, and the steps that lead there: first whoever is missing comes in, and has all data
- * before it counts; then whoever is not wished leaves, the dead first. A leader that is not wished stays until another
- * one leads. Nothing is kept of a step: the next leader compares anew.
+ * before it counts; then whoever is not desired leaves, the dead first. A leader that is not desired stays until
+ * another one leads. Nothing is kept of a step: the next leader compares anew.
  *
- * <p>Members are known by their ids, as far as these were told: one that has moved is wished where it was, or is where
- * it is not yet wished, and who is at the other address may be anybody.
+ * <p>Members are known by their ids, as far as these were told: one that has moved is desired where it was, or is where
+ * it is not yet desired, and who is at the other address may be anybody.
  *
  * <p>Thread-safe.
  */
@@ -43,7 +43,7 @@ final class DesiredMembers {
         desired = Map.copyOf(idsByAddress);
     }
 
-    /** Whether a replica at that address is to be a member; null = nothing is wished. */
+    /** Whether a replica at that address is to be a member; null = nothing is desired. */
     @Nullable Boolean isDesired(String address) {
         return desired.isEmpty() ? null : desired.containsKey(address);
     }
@@ -77,7 +77,7 @@ final class DesiredMembers {
         return new ArrayList<>(missing.keySet());
     }
 
-    /** Names of members that are not wished. */
+    /** Names of members that are not desired. */
     private List<String> surplus() {
         List<String> surplus = new ArrayList<>(group.members());
         surplus.removeIf(member -> desired.containsValue(book.idOf(member))

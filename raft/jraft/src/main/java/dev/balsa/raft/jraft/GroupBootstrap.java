@@ -14,16 +14,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A new replica's questions to the members it was configured with: is there a group already, and am I one of its
- * founders? See {@link ReplicaIdentity}.
+ * initial members? See {@link ReplicaIdentity}.
  *
- * <p>One round asks each member once. A group is founded when two rounds, one after the other, found all members new
- * with the same ids: then none of them has voted between the two, so nothing can have been answered that one of them
- * has forgotten. They must also be configured with exactly the same members: two lists that differ, say 1 2 3 and 1 2
- * 4, would found one group twice, each with a majority of its own.
+ * <p>One round asks each member once. A group is bootstrapped when two rounds, one after the other, found all members
+ * new with the same ids: then none of them has voted between the two, so nothing can have been answered that one of
+ * them has forgotten. They must also be configured with exactly the same members: two lists that differ, say 1 2 3 and
+ * 1 2 4, would found one group twice, each with a majority of its own.
  *
  * <p>On the wire these are messages of JRaft's command line service, which has no other use here: the question is a
  * GetPeersRequest with {@code address/id} in the place of the leader, the answer a GetPeersResponse with {@code [id,
- * verdict]} as peers and the founders ({@code address/id}) as learners; of a new replica, the addresses it is
+ * verdict]} as peers and the initial members ({@code address/id}) as learners; of a new replica, the addresses it is
  * configured with. An older one gives none.
  *
  * <p>Owned by one worker at a time.
@@ -39,11 +39,11 @@ final class GroupBootstrap {
     enum Verdict {
         /** I am new as well. */
         NEW,
-        /** You are a founder of my group, and here are all. */
+        /** You are an initial member of my group, and here are all. */
         FOUNDER,
-        /** My group was founded by another replica with your address: yours has lost its data. */
+        /** My group was bootstrapped by another replica with your address: yours has lost its data. */
         STRANGER,
-        /** I was admitted later and do not know the founders; or the group is not open here. */
+        /** I was admitted later and do not know the initial members; or the group is not open here. */
         UNKNOWN
     }
 
@@ -66,12 +66,12 @@ final class GroupBootstrap {
     /**
      * Asks each member once.
      *
-     * @return the founders if this replica is one of them; null = not known yet
+     * @return the initial members if this replica is one of them; null = not known yet
      */
     @Nullable Map<String, String> round() {
         if (!config.initialPeers().contains(config.self())) {
-            // It founds nothing, but tells the members that it waits: they may miss it. If it was one of the founders
-            // and ended right then, they know it.
+            // It bootstraps nothing, but tells the members that it waits: they may miss it. If it was one of the
+            // initial members and ended right then, they know it.
             for (String peer : config.initialPeers()) {
                 GetPeersResponse answer = ask(peer);
                 if (answer != null && verdict(answer) == Verdict.FOUNDER) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Opens and closes the JRaft node of a group.
  *
  * <pre>
- *   new ──founded, admitted──► open ◄──► reopening (an error of its files)
+ *   new ──bootstrapped, admitted──► open ◄──► reopening (an error of its files)
  *    └────────────────────────► closed ◄──┘
  * </pre>
  *
@@ -317,7 +317,7 @@ final class JRaftReplica {
         host.workers().execute(() -> {
             try {
                 if (founding != null) {
-                    found();
+                    bootstrap();
                 } else if (brokenNode != null) {
                     reopen();
                 } else {
@@ -329,7 +329,7 @@ final class JRaftReplica {
         });
     }
 
-    private void found() {
+    private void bootstrap() {
         GroupBootstrap asking = founding;
         Map<String, String> initialMembers = asking == null ? null : asking.round();
         if (asking != null && initialMembers == null && asking.isAlmostDone()) {

@@ -23,10 +23,10 @@ import java.util.UUID;
  * <em>member</em> in one of two ways:
  *
  * <ul>
- *   <li><b>Founding.</b> All initial members are new: each asks all others, twice, and when all answered the same both
+ *   <li><b>Bootstrap.</b> All initial members are new: each asks all others, twice, and when all answered the same both
  * times, the
- *       group is founded by exactly these ids. Each founder keeps the list. A founder that comes late (it was killed in
- * between) has its
+ *       group is bootstrapped by exactly these ids. Each initial member keeps the list. An initial member that comes
+ * late (it was killed in between) has its
  *       old id and is still welcome; one whose directory was wiped has another id and is not.
  *   <li><b>Admission.</b> The leader of an existing group, confirmed by a majority at that moment, adds it as a new
  * member. So a
@@ -77,7 +77,8 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
         Path file = config.directory().resolve(FILE_NAME);
         if (!Files.exists(file)) {
             refuseOrphans(config.directory(), file);
-            var drawn = new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of());
+            var drawn = new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false,
+                    Map.of());
             drawn.write(config.directory());
             return drawn;
         }

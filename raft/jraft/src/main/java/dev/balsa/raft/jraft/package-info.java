@@ -14,7 +14,7 @@
  *   <tr><td>a wiped replica that votes</td><td>{@code ReplicaIdentity}, {@code GroupBootstrap}, {@code
  * Membership}</td></tr>
  *   <tr><td>votes unsynced, without checksum, or written after a write failed</td><td>{@code VoteStorage}</td></tr>
- *   <tr><td>damaged log records that are met only when needed</td><td>{@code VerifiedLog}, {@code segment}</td></tr>
+ *   <tr><td>damaged log records that are met only when needed</td><td>{@code VerifiedLog}, {@code log}</td></tr>
  *   <tr><td>snapshots neither fsynced nor checked</td><td>{@code DurableSnapshots}, {@code SnapshotManifest}</td></tr>
  *   <tr><td>a full disk that ends a replica</td><td>{@code DiskSpaceMonitor}, {@code JRaftReplica} (opens
  * again)</td></tr>

@@ -23,7 +23,7 @@ final class DesiredMembersTest {
     Path root;
 
     @Test
-    void another_one_takes_the_place_of_a_dead_member() throws Exception {
+    void another_one_takes_the_place_of_a_failed_member() throws Exception {
         try (var cluster = TestCluster.calm(root, "replace", 3)) {
             cluster.write(1);
             Member dead = cluster.follower();
@@ -31,7 +31,7 @@ final class DesiredMembersTest {
             Member next = cluster.addMember();
             next.start(List.of());
             List<String> desired = cluster.members.stream().filter(m -> m != dead).map(m -> m.address).toList();
-            wish(cluster, desired);
+            request(cluster, desired);
             awaitMembers(cluster, desired);
             assertThat(next.machine.values()).contains(1L);
             // It counts: with the leader it is a majority.
@@ -53,7 +53,7 @@ final class DesiredMembersTest {
             await().atMost(TIMEOUT)
                     .until(() -> leader.group().status().followers().stream().anyMatch(f -> !f.alive()));
             // Without the other one, which lives, the leader would be alone with a dead one.
-            wish(cluster, List.of(leader.address, others.getFirst().address));
+            request(cluster, List.of(leader.address, others.getFirst().address));
             assertThatThrownBy(() -> leader.group().changeMembers()).hasMessageContaining("no majority");
             assertThat(leader.group().peers()).hasSize(3);
             cluster.write(2);
@@ -95,7 +95,7 @@ final class DesiredMembersTest {
             cluster.write(1);
             Member gone = cluster.follower();
             List<String> desired = cluster.members.stream().filter(m -> m != gone).map(m -> m.address).toList();
-            wish(cluster, desired);
+            request(cluster, desired);
             awaitMembers(cluster, desired);
             gone.loseData();
             gone.restart();
@@ -112,7 +112,7 @@ final class DesiredMembersTest {
         return after;
     }
 
-    private static void wish(TestCluster cluster, List<String> members) {
+    private static void request(TestCluster cluster, List<String> members) {
         // None of them has an id that anybody has told.
         var desired = members.stream().collect(Collectors.toMap(address -> address, address -> "id of " + address));
         cluster.members.stream().filter(Member::isOpen).forEach(m -> m.group().setDesiredMembers(desired));

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.storage.LogManager;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftLimits;
 import dev.balsa.raft.RaftStartException;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +58,7 @@ final class GuardsTest {
     }
 
     @Test
-    void the_watchdog_tells_a_stall_from_idleness_and_from_progress() {
+    void the_watchdog_distinguishes_a_stall_from_idleness_and_from_progress() {
         var watchdog = new ApplyWatchdog(3);
         for (long tick = 1; tick < 20; tick++) {
             assertThat(watchdog.check(tick, 10, 10, 10, false)).as("idle").isNull();

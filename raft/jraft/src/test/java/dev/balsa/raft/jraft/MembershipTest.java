@@ -27,7 +27,7 @@ final class MembershipTest {
     Path root;
 
     @Test
-    void a_group_is_founded_only_when_all_members_are_there() throws Exception {
+    void a_group_is_bootstrapped_only_when_all_members_are_there() throws Exception {
         try (var cluster = new TestCluster(root, "founding", 3, c -> c)) {
             Member a = cluster.members.get(0);
             Member b = cluster.members.get(1);
@@ -43,7 +43,7 @@ final class MembershipTest {
     }
 
     @Test
-    void a_founder_that_died_before_it_voted_is_still_a_founder() throws Exception {
+    void a_initial_member_that_died_before_it_voted_is_still_a_initial_member() throws Exception {
         try (var cluster = new TestCluster(root, "late", 3, c -> c)) {
             Member late = cluster.members.get(2);
             late.restart();
@@ -264,7 +264,7 @@ final class MembershipTest {
     }
 
     @Test
-    void a_transfer_to_a_dead_member_says_false_and_the_leader_goes_on() throws Exception {
+    void a_transfer_to_a_failed_member_says_false_and_the_leader_goes_on() throws Exception {
         try (var cluster = TestCluster.calm(root, "deadtransfer", 3)) {
             cluster.write(1);
             Member leader = cluster.leader();

@@ -104,7 +104,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void who_lacks_memory_for_a_snapshot_is_not_told_to_move_it_away() throws Exception {
+    void who_lacks_memory_for_a_snapshot_is_not_asked_to_move_it_away() throws Exception {
         try (var cluster = TestCluster.started(root, "small", 1)) {
             Member member = cluster.leader();
             cluster.write(1);

@@ -73,7 +73,7 @@ final class MemoryDisk implements LogFiles {
     }
 
     /** After so many more bytes a write fails for want of space. */
-    void room(long bytes) {
+    void freeSpace(long bytes) {
         bytesLeft = bytes;
     }
 

@@ -209,7 +209,7 @@ final class SegmentLogDamageTest {
             MemoryDisk disk = disk();
             SegmentLog log = open(disk);
             List<TestBatch.Entry> entries = append(log, 300, 4, 4);
-            disk.room(room);
+            disk.freeSpace(room);
             boolean full = false;
             try {
                 log.append(large);
@@ -223,18 +223,18 @@ final class SegmentLogDamageTest {
             MemoryDisk killed = disk.afterKill();
             List<TestBatch.Entry> afterKill = SegmentLogCrashTest.entries(open(killed));
             assertThat(afterKill).as("room %d, full %s", room, full).isEqualTo(entries);
-            disk.room(Long.MAX_VALUE);
+            disk.freeSpace(Long.MAX_VALUE);
             entries.addAll(append(log, 290, 2));
             assertThat(SegmentLogCrashTest.entries(open(disk.afterPowerFailure()))).isEqualTo(entries);
         }
     }
 
     @Test
-    void a_full_disk_does_not_refuse_the_cut_that_makes_room() throws IOException {
+    void a_full_disk_does_not_refuse_the_cut_that_frees_space() throws IOException {
         MemoryDisk disk = disk();
         SegmentLog log = open(disk);
         append(log, 700, 3, 3, 3);
-        disk.room(64);
+        disk.freeSpace(64);
         log.truncatePrefix(8);
 
         assertThat(log.firstIndex()).isEqualTo(8);

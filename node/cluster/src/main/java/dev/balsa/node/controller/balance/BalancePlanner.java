@@ -153,7 +153,7 @@ final class BalancePlanner {
             return new Remedy.None("nothing to do: leaders, replicas and slots are where they belong");
         }
         String why = "group " + hot.id() + " takes " + percent(most) + " of a core";
-        // The first group is on all nodes, and gets nothing where the others are not.
+        // The metadata group is on all nodes, and gets nothing where the others are not.
         List<ClusterMap.Group> others = map.groups().stream()
                 .filter(group -> !group.equals(hot) && (group.id() != 0 || policy.spread().isAll())).toList();
         if (most < 2 * others.stream().mapToDouble(group -> load(group).busy()).average().orElse(most)) {

@@ -55,9 +55,7 @@ public final class LoadBalancer implements Controller {
         boolean run() throws IOException, InterruptedException;
     }
 
-    /**
-     * @param afterSeconds how long load is uneven before replicas or slots move; 0: nothing ever moves for it
-     */
+    /** @param afterSeconds how long load is uneven before replicas or slots move; 0: nothing ever moves for it */
     public LoadBalancer(MetadataStore metadata, NodeStatusClient nodes, LongSupplier afterSeconds) {
         this.metadata = metadata;
         this.cluster = metadata.cluster();

@@ -50,7 +50,7 @@ class BalancePlannerTest {
     }
 
     @Test
-    void what_operators_wish_comes_first() {
+    void what_operators_request_comes_first() {
         group("abc", 0.5, 0);
         group("abc", 0.4, 0);
         policy = policy.lead(1, "a").drain("b", true);

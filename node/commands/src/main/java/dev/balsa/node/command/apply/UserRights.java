@@ -38,7 +38,7 @@ public final class UserRights {
         this.listener = listener;
     }
 
-    /** The rights that a front wrote down with {@link User#rights}; none if they cannot be read. */
+    /** The rights that a frontend wrote down with {@link User#rights}; none if they cannot be read. */
     public Scripting.Rights of(String user, String rights) {
         Key key = new Key(user, rights);
         Scripting.Rights checked = known.get(key);

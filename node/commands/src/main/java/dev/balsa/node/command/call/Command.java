@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A row of the command table. Immutable.
  *
  * @param word the name in upper case; of a subcommand the part behind the bar
- * @param body runs against a keyspace; {@link #ELSEWHERE} for commands that the front or the node's
+ * @param body runs against a keyspace; {@link #ELSEWHERE} for commands that the frontend or the node's
  *     administration serves
  * @param subcommands empty for a command that is no container; {@code spec.subcommands()} with their bodies
  * @param refusal the error line (without the minus) of a command that is never carried out, else null

@@ -14,8 +14,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which slots a command needs, and whether a group may run it: it must hold them all, and none may be lent. Only asked
- * once slots have moved, or while some are lent. The same on every replica; stateless.
+ * Which slots a command needs, and whether a group may run it: it must hold them all, and none may be locked. Only
+ * asked once slots have moved, or while some are locked. The same on every replica; stateless.
  */
 public final class CommandSlots {
     /** The group runs the command. */
@@ -38,8 +38,8 @@ public final class CommandSlots {
          */
         void read(int slot);
 
-        /** One that must not be lent, whoever holds it: it is watched, or comes or goes. */
-        default void unlent(int slot) {}
+        /** A slot that must be unlocked, whichever group owns it: it is watched, or is being migrated. */
+        default void requiresUnlocked(int slot) {}
     }
 
     /** {@link #HERE}, or a slot that the group does not hold: leaving, away, or not here yet. */
@@ -49,7 +49,7 @@ public final class CommandSlots {
         return first.slot;
     }
 
-    /** {@link #HERE}, or a slot that is lent and has keys of the command. */
+    /** Returns {@link #HERE}, or a locked slot that has keys of the command. */
     public static int lockedSlot(CommandTable commands, Args args, TransactionTable transactions) {
         if (transactions.isEmpty()) {
             return HERE;
@@ -123,8 +123,8 @@ public final class CommandSlots {
     private static void ofTransaction(CommandTable commands, Args args, Sink to) {
         Transaction transaction = new Transaction();
         if (transaction.open(args, Integer.MAX_VALUE)) {
-            // The mark of a lent key still holds when another group has changed the key.
-            transaction.watchedKeys(at -> to.unlent(Slots.slot(args, at)));
+            // The mark of a locked key still holds when another group has changed the key.
+            transaction.watchedKeys(at -> to.requiresUnlocked(Slots.slot(args, at)));
             Args inner = new Args();
             while (transaction.next(inner)) {
                 find(commands, inner, to);
@@ -132,7 +132,7 @@ public final class CommandSlots {
         }
     }
 
-    // -- keys on loan ---------------------------------------------------------------------------------------------
+    // -- cross-group transactions ---------------------------------------------------------------------------------
 
     private static void ofPrepare(Args args, Sink to) {
         int from = Prepare.firstKey(args);
@@ -172,18 +172,18 @@ public final class CommandSlots {
             }
 
             @Override
-            public void unlent(int slot) {
-                to.unlent(slot);
+            public void requiresUnlocked(int slot) {
+                to.requiresUnlocked(slot);
             }
         });
     }
 
     private static void ofFence(Args args, Sink to) {
         if (args.count() > 2 && args.is(2, "OWN")) {
-            to.unlent(TransactionTable.WHOLE);
+            to.requiresUnlocked(TransactionTable.WHOLE);
         } else if (args.count() == 6 && args.is(2, "FENCE")) {
             try {
-                Slots.parse(args.text(5)).stream().forEach(to::unlent);
+                Slots.parse(args.text(5)).stream().forEach(to::requiresUnlocked);
             } catch (IllegalArgumentException malformed) {
                 // It is refused when it runs.
                 return;
@@ -233,7 +233,7 @@ public final class CommandSlots {
         }
 
         @Override
-        public void unlent(int needed) {
+        public void requiresUnlocked(int needed) {
             slot(needed);
         }
 

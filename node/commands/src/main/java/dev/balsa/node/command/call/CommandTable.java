@@ -33,7 +33,7 @@ public final class CommandTable {
         return all;
     }
 
-    /** What is known of every command, in the order of {@link #all}: for the front's lookups and for COMMAND. */
+    /** What is known of every command, in the order of {@link #all}: for the frontend's lookups and for COMMAND. */
     public SpecTable specs() {
         return specs;
     }

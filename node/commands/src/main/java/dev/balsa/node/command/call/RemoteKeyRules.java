@@ -39,7 +39,7 @@ public final class RemoteKeyRules {
         return false;
     }
 
-    /** Whether a key is the group's own and not lent, or is lent to it. */
+    /** Whether a key is local and unlocked, or is a remote key of the running transaction. */
     public static boolean isHere(ReplicaState state, CommandContext context, byte[] key, int offset, int length) {
         int slot = Slots.slot(key, offset, length);
         TransactionTable transactions = state.transactions();

@@ -72,7 +72,7 @@ public final class Row {
         return new Row(name, arity, body, null, flags);
     }
 
-    /** A command that the front or the node's administration serves. */
+    /** A command that the frontend or the node's administration serves. */
     public static Row elsewhere(String name, int arity, CommandFlag... flags) {
         return new Row(name, arity, Command.ELSEWHERE, null, flags);
     }

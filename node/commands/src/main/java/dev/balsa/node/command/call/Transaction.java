@@ -32,7 +32,7 @@ public final class Transaction {
         return InternalCommand.isExec(spec.name());
     }
 
-    /** Begins to read; false if it is none that a front would make. {@code args} must stay as they are. */
+    /** Begins to read; false if it is none that a frontend would make. {@code args} must stay as they are. */
     public boolean open(Args args, int databases) {
         all = args;
         commands = 0;

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param frequency -1 = not given
  */
 record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, int frequency) {
-
     /** The options from argument 4 on, or null after replying the error of Redis. */
     static @Nullable RestoreOptions parse(Call call) {
         Args args = call.args();

@@ -125,7 +125,7 @@ final class Sort {
         }
     }
 
-    /** Whether a pattern leads to a key that the front has not borrowed. */
+    /** Whether a pattern leads to a key that is not part of the cross-group transaction. */
     private boolean leadsAway(@Nullable SortPattern pattern) {
         for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
             byte[] key = pattern.key(element(i));
@@ -149,7 +149,10 @@ final class Sort {
         }
     }
 
-    /** A set has no order that a list could be stored in: without another it is that of the bytes, as in Redis. So it is in scripts. */
+    /**
+     * A set has no order that a list could be stored in: without another it is that of the bytes, as in Redis. So it is
+     * in scripts.
+     */
     private void addSet(int ref) {
         boolean inScript = call.context().inScript() && call.context().isAs72();
         if (unsorted && (storeAt > 0 || inScript)) {

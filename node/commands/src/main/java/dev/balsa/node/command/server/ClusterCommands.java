@@ -15,7 +15,7 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Row;
 import java.util.List;
 
-/** CLUSTER and the commands around it: the node's administration and the front serve them, or refuse them. */
+/** CLUSTER and the commands around it: the node's administration and the frontend serve them, or refuse them. */
 public final class ClusterCommands {
     private static final String SLOTS = "slots always belong to a group, and go by balsa cluster move SLOTS --to GROUP,"
             + " or CLUSTER MIGRATION IMPORT";
@@ -83,7 +83,8 @@ public final class ClusterCommands {
                     fixed(PLACES, "replicate", 3, "3.0.0"),
                     refused("reset", -2, REMOVE, ADMIN, NOSCRIPT, STALE)
                             .of("cluster").since("3.0.0"),
-                    refused("saveconfig", 2, "there is no nodes.conf. Each change of the cluster's nodes is written down at once",
+                    refused("saveconfig", 2,
+                            "there is no nodes.conf. Each change of the cluster's nodes is written down at once",
                             ADMIN, STALE, NO_ASYNC_LOADING)
                             .of("cluster").since("3.0.0"),
                     fixed(EPOCHS, "set-config-epoch", 3, "3.0.0"),

@@ -14,7 +14,7 @@ import static dev.balsa.proto.command.CommandFlag.STALE;
 import dev.balsa.node.command.call.Command;
 import java.util.List;
 
-/** Commands on the connection itself: the front serves them. */
+/** Commands on the connection itself: the frontend serves them. */
 public final class ConnectionCommands {
     public static final List<Command> TABLE = table(
             elsewhere("ping", -1, FAST).of("connection")

@@ -28,10 +28,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Puts lent keys among the group's own, runs one command, and takes them out again. Used once. */
+/** Inserts remote keys into the keyspace, runs one command, and removes them again. Used once. */
 final class CrossGroupExecution {
     private static final byte[] NOTHING = {};
-    /** What goes back may be made of what was lent, what was renamed, and the command's own words. */
+    /** The changes may consist of the remote values, renamed local values, and the command's arguments. */
     private static final int RETURNED_TIMES = 3;
     private static final int RETURNED_MIN_BYTES = 1 << 20;
 
@@ -99,7 +99,7 @@ final class CrossGroupExecution {
         }
     }
 
-    /** What is dead by this group's time stays dead, also where the lender's is behind. */
+    /** A key that has expired by this group's time stays expired, even if the participant's time is behind. */
     private void noteExpired() {
         for (int at = commitRequest.valuesAt(); at < commitRequest.valuesEnd(); at += VALUE_WORDS) {
             int database = (int) args.number(at);
@@ -120,11 +120,11 @@ final class CrossGroupExecution {
         } else {
             Execution.run(command, call.with(words));
         }
-        // Who waits is served when the guests are gone.
+        // Blocked clients are served after the remote keys are gone.
         state.markReadyKeys();
     }
 
-    /** What is about to be done to whole databases, or to scripts: groups that are lent as a whole do it, too. */
+    /** Records a command on whole databases or on scripts, which fully locked participants must repeat. */
     private List<Change> repeated() {
         List<Change> commands = new ArrayList<>();
         if (wholes.isEmpty()) {
@@ -152,7 +152,7 @@ final class CrossGroupExecution {
         }
     }
 
-    /** A value that no log would take stays as its lender has it, and the reply says so. */
+    /** A value that is too large for a log stays unchanged in its participant, and the reply says so. */
     private void addChanged(List<Change> changed) {
         int left = Math.clamp((long) RETURNED_TIMES * commitRequest.mostBytes(), RETURNED_MIN_BYTES, 1 << 30);
         for (RemoteKeys.Place place : remoteKeys.changed()) {
@@ -176,7 +176,7 @@ final class CrossGroupExecution {
         }
     }
 
-    /** Removes what is under the lent keys, and notes it if that is wanted. */
+    /** Removes the remote keys, and optionally records their values. */
     private void takeOut(@Nullable List<Change> noted) {
         for (int at = commitRequest.keyAt(0); at < commitRequest.valuesAt(); at += 2) {
             for (int i = 0; i < state.keyspace().databases(); i++) {

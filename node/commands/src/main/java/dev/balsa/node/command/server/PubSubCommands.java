@@ -12,7 +12,7 @@ import static dev.balsa.proto.command.CommandFlag.STALE;
 import dev.balsa.node.command.call.Command;
 import java.util.List;
 
-/** Commands about channels: the front serves them. */
+/** Commands about channels: the frontend serves them. */
 public final class PubSubCommands {
     private static final String SHARD_CHANNEL = "NOT_KEY";
 

@@ -34,13 +34,14 @@ import java.util.Map;
  *                   BALSA SLOTS OWN source attempt piece marks time [database key deadline value] ...
  *                   BALSA SLOTS REFUSE source attempt    BALSA SLOTS END own
  *
- * `own` are the slots that the group was founded with: they count if none has ever moved. An empty value: the key is
- * gone.
+ * `own` are the slots that the group was bootstrapped with: they count if none has ever moved. An empty value: the key
+ * is gone.
  */
 
 /** What makes slots move from group to group. Stateless. */
 public final class SlotCommands {
-    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal().requires(Feature.SLOT_MIGRATION)
+    static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal()
+            .requires(Feature.SLOT_MIGRATION)
             .doc("7.2.0", "O(N), N = keys that change", "Moves slots from group to group.");
     static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .internal().requires(Feature.SLOT_MIGRATION)
@@ -65,7 +66,7 @@ public final class SlotCommands {
         SlotStates slots = call.state().slots();
         switch (args.count() + args.text(2).toUpperCase(Locale.ROOT)) {
             case "3SHOW" -> show(call);
-            case "6ORDER" -> order(call);
+            case "6ORDER" -> request(call);
             case "3CANCEL" -> {
                 slots.cancel();
                 call.reply().ok();
@@ -76,7 +77,7 @@ public final class SlotCommands {
             }
             case "4END" -> {
                 slots.begin(Slots.parse(args.text(3)));
-                // A lender may still have to ask what became of a command here.
+                // A participant may still need the outcome of a transaction from this group.
                 call.reply().integer(call.state().transactions().committed().isEmpty() && slots.end() ? 1 : 0);
             }
             case "6FENCE" -> fence(call);
@@ -108,7 +109,7 @@ public final class SlotCommands {
         words.add(Slots.text(slots.held()));
         words.add(Slots.text(slots.coming()));
         words.add(slots.outgoing() == null ? "" : Slots.text(slots.outgoing().slots()));
-        for (Map.Entry<Integer, BitSet> order : slots.orders().entrySet()) {
+        for (Map.Entry<Integer, BitSet> order : slots.requests().entrySet()) {
             words.add(order.getKey().toString());
             words.add(Slots.text(order.getValue()));
         }
@@ -119,7 +120,9 @@ public final class SlotCommands {
         words.forEach(call.reply()::bulk);
     }
 
-    /** Those whose keys it shows, and its version; nothing as long as it has the slots that it was founded with. */
+    /**
+     * Those whose keys it shows, and its version; nothing as long as it has the slots that it was bootstrapped with.
+     */
     private static void held(Call call) {
         SlotStates slots = call.state().slots();
         if (slots.version() == 0) {
@@ -134,7 +137,7 @@ public final class SlotCommands {
 
     // -- the source -----------------------------------------------------------------------------------------------
 
-    private static void order(Call call) {
+    private static void request(Call call) {
         Args args = call.args();
         SlotStates slots = call.state().slots();
         BitSet own = Slots.parse(args.text(3));
@@ -149,8 +152,8 @@ public final class SlotCommands {
         }
         slots.begin(own);
         int target = (int) number(args, 4);
-        if (slots.order(target, desired)) {
-            BitSet ordered = slots.orders().getOrDefault(target, new BitSet());
+        if (slots.request(target, desired)) {
+            BitSet ordered = slots.requests().getOrDefault(target, new BitSet());
             call.reply().integer(ordered.cardinality());
         } else {
             call.reply().error("ERR some of these slots are on their way to another group: cancel that first");

@@ -75,7 +75,7 @@ public final class SourceCommands {
             return;
         }
         if (args.is(3, "BEGIN") && args.count() == 6) {
-            if (call.state().slots().isMoving()) {
+            if (call.state().slots().isMigrating()) {
                 call.reply().error("ERR slots are moving between groups: wait for them, or balsa cluster cancel");
                 return;
             }

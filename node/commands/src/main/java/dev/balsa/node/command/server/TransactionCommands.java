@@ -24,7 +24,7 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
 /**
- * Transactions. What clients say is served by the front, which queues; what the groups get to see of it are the
+ * Transactions. What clients say is served by the frontend, which queues; what the groups get to see of it are the
  * subcommands of BALSA. The table is the contents page; methods follow in its order.
  */
 public final class TransactionCommands {

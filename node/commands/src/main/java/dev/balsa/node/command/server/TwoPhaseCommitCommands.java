@@ -167,7 +167,7 @@ final class TwoPhaseCommitCommands {
         if ((args.count() - 3) % VALUE_WORDS != 0) {
             throw new IllegalArgumentException("malformed return");
         }
-        if (!state.transactions().giveBack(id(call))) {
+        if (!state.transactions().release(id(call))) {
             call.reply().integer(0);
             return;
         }
@@ -207,7 +207,7 @@ final class TwoPhaseCommitCommands {
         CommitRequest commitRequest = CommitRequest.of(args, state.keyspace().databases());
         long began = number(args, 3, Long.MAX_VALUE);
         int protocol = (int) number(args, 4, 3);
-        // Keys that are on their way here could not be told from the lent ones of their slot.
+        // Keys that are being imported could not be distinguished from the remote keys of their slot.
         boolean mixed = !commitRequest.wholes().isEmpty()
                 && state.slots().coming().intersects(commitRequest.slots());
         if (mixed || state.source().isFollowed() || state.slots().isEnded()

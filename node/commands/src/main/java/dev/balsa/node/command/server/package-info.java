@@ -1,4 +1,4 @@
-/** Connections, transactions, users, the server: most are served by the front or by the administration. */
+/** Connections, transactions, users, the server: most are served by the frontend or by the administration. */
 @NullMarked
 package dev.balsa.node.command.server;
 

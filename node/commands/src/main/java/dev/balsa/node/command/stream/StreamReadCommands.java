@@ -47,7 +47,7 @@ public final class StreamReadCommands {
                             "Replies with entries that no consumer of the group was given, or with those that this"
                                     + " one was given and has not acknowledged."));
 
-    /** A subcommand of BALSA, for fronts that read streams of several groups. */
+    /** A subcommand of BALSA, for frontends that read streams of several groups. */
     public static final Row XFROM = read("xfrom", -6, StreamReadCommands::xfrom, NOSCRIPT, NO_MULTI).of("server")
             .internal()
             .doc("7.2.0", "O(N), N = streams", "Replies with the ids behind which XREAD or XREADGROUP would read.");

@@ -1,7 +1,7 @@
 package dev.balsa.node.state.metadata;
 
 /**
- * What the nodes of the cluster share beside keys: part of the replicated state of its first group, as it was at the
+ * What the nodes of the cluster share beside keys: part of the replicated state of its metadata group, as it was at the
  * beginning in the others. FLUSHALL leaves it alone. Immutable.
  */
 public record ClusterMetadata(SharedUsers users, SharedMap map, RestartLease stopLease, ClusterSpec groups) {

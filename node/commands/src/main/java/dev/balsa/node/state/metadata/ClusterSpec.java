@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How many groups the cluster is to have, and which are being founded: part of the replicated state of its first group.
- * The map says what there is; a new group stands here until it is founded, and has no slots by then. Immutable.
+ * The desired state of the cluster, which the metadata group replicates. The map describes the actual state. A new
+ * group is listed here until it is bootstrapped, and has no slots by then. Immutable.
  *
  * @param version counts the changes
  * @param desired 0: as many as there are
  * @param next the lowest id that no group ever had: a new group must not be taken for one that has ended
  * @param bootstrapping the ids of the nodes that found a group, by its id; never changed, for two lists would found it
  *     twice
- * @param policy what else is wished. Older versions cannot read a plan with some
+ * @param policy the preferences for leaders and replicas; the first release cannot read a spec that has any
  */
 public record ClusterSpec(long version, int desired, int next, SortedMap<Integer, List<String>> bootstrapping,
         PlacementPolicy policy) {
@@ -41,8 +41,8 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return new ClusterSpec(version + 1, count, above(ids), bootstrapping, policy);
     }
 
-    /** The one that follows, where one more is founded by each of these lists of nodes. */
-    public ClusterSpec found(Collection<Integer> ids, List<List<String>> initialMembers) {
+    /** Returns the next spec, in which each list of nodes bootstraps one more group. */
+    public ClusterSpec bootstrap(Collection<Integer> ids, List<List<String>> initialMembers) {
         TreeMap<Integer, List<String>> more = new TreeMap<>(bootstrapping);
         int id = above(ids);
         for (List<String> nodes : initialMembers) {
@@ -51,7 +51,7 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return new ClusterSpec(version + 1, desired, id, more, policy);
     }
 
-    /** The one that follows, where no group is being founded. */
+    /** Returns the next spec, in which no group is being bootstrapped. */
     public ClusterSpec bootstrapped() {
         return new ClusterSpec(version + 1, desired, next, new TreeMap<>(), policy);
     }
@@ -61,7 +61,7 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return new ClusterSpec(version + 1, 0, next, new TreeMap<>(), policy);
     }
 
-    /** The one that follows, where something else is wished. */
+    /** Returns the next spec, with another policy. */
     public ClusterSpec with(PlacementPolicy others) {
         return new ClusterSpec(version + 1, desired, next, bootstrapping, others);
     }

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators wish of the nodes and groups that are there. Whoever leads a group follows it. Immutable.
+ * The operators' preferences for leaders and replicas, which the controllers follow. Immutable.
  *
  * @param drained ids of the nodes that are to lead nothing
  * @param leaders ids of nodes, by the groups that they are to lead
@@ -85,7 +85,7 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         return new PlacementPolicy(drained, leaders, chosen, spread, other);
     }
 
-    /** The same without what is wished of nodes and groups that are gone. */
+    /** Returns the policy without its entries for nodes and groups that no longer exist. */
     public PlacementPolicy about(Collection<String> nodes, Collection<Integer> groups) {
         TreeSet<String> there = new TreeSet<>(drained);
         there.retainAll(nodes);
@@ -102,7 +102,7 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         return left;
     }
 
-    /** For people and programs; empty if nothing is wished. */
+    /** Returns the text form, which is empty for the default policy. */
     public String text() {
         return String.join(" ", words());
     }
@@ -117,7 +117,7 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         return policy;
     }
 
-    /** Words without a space; none if nothing is wished. */
+    /** Returns the words of the text form. */
     List<String> words() {
         List<String> words = new ArrayList<>();
         drained.forEach(node -> words.add(DRAINED + node));

@@ -1,7 +1,7 @@
 package dev.balsa.node.state.metadata;
 
 /**
- * The map of the cluster's nodes and groups: part of the replicated state of its first group, absent in the others.
+ * The map of the cluster's nodes and groups: part of the replicated state of its metadata group, absent in the others.
  * What it says is the nodes' business; FLUSHALL leaves it alone. Immutable.
  */
 public final class SharedMap {

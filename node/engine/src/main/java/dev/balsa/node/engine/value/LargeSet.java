@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A set that outgrew intset and listpack: a {@link HashTable} whose elements are the members and nothing more. */
 public final class LargeSet extends LargeValue {
-
     private final HashTable table;
     private @Nullable LeafWalk freeing;
 

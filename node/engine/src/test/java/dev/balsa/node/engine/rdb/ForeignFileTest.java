@@ -56,7 +56,7 @@ class ForeignFileTest {
         assertThat(repaired).hasSize(8)
                 .allMatch(line -> line.matches("key 'nothing \\d+' holds nothing and is left out"));
         try (Keyspace keyspace = new Keyspace(16, 1L << 30)) {
-            assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Heard())).isInstanceOf(RdbException.class);
+            assertThatThrownBy(() -> RdbReader.load(file, keyspace, new Recorded())).isInstanceOf(RdbException.class);
         }
     }
 
@@ -226,7 +226,7 @@ class ForeignFileTest {
         repaired.clear();
         Keyspace keyspace = new Keyspace(16, 1L << 30);
         try (FileChannel channel = FileChannel.open(file)) {
-            RdbReader.loadForeign(channel, keyspace, new Heard());
+            RdbReader.loadForeign(channel, keyspace, new Recorded());
             return keyspace;
         } catch (IOException e) {
             keyspace.close();
@@ -234,7 +234,7 @@ class ForeignFileTest {
         }
     }
 
-    private final class Heard implements RdbListener {
+    private final class Recorded implements RdbListener {
         @Override
         public void field(String name, byte[] value) {}
 

@@ -46,7 +46,8 @@ class RdbTest {
                     Keyspace loaded = keyspace()) {
                 SequencedMap<String, byte[]> fields = new LinkedHashMap<>();
                 fields.put("balsa-index", new byte[] {0, -1, 10, 13});
-                RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes()).withFields(AuxFields.of(fields));
+                RdbSaveOptions options = RdbSaveOptions.plain(NOW / 1000, keyspace.usedBytes())
+                        .withFields(AuxFields.of(fields));
                 DataDigest digest = digest(keyspace);
                 Path file = save(keyspace, compress ? options.withCompression() : options);
                 Fields heard = new Fields();
@@ -62,7 +63,7 @@ class RdbTest {
     }
 
     @Test
-    void a_digest_changes_with_value_deadline_and_database() {
+    void a_digest_changes_with_value_ttl_and_database() {
         try (Keyspace keyspace = filled(10, 1)) {
             Database database = keyspace.database(0);
             byte[] key = bytes("one more");
@@ -232,7 +233,8 @@ class RdbTest {
     void a_dumped_value_restores_and_a_damaged_payload_changes_nothing() {
         try (Keyspace keyspace = keyspace()) {
             Database database = keyspace.database(0);
-            for (String value : new String[] {"", "12", "-40000", "70000", "12345678901", "hello", "x".repeat(70_000)}) {
+            for (String value : new String[] {"", "12", "-40000", "70000", "12345678901", "hello",
+                    "x".repeat(70_000)}) {
                 byte[] v = bytes(value);
                 database.setString(bytes("a"), 0, 1, v, 0, v.length, 0);
                 byte[] payload = DumpPayload.dump(database, database.find(bytes("a"), 0, 1));

@@ -35,7 +35,7 @@ class IdMapTest {
                 space.viewClosed();
                 assertThat(content(map)).as("seed %d", seed).isEqualTo(new ArrayList<>(model.entrySet()));
                 assertThat(map.size()).isEqualTo(model.size());
-                look(random, map, model);
+                poll(random, map, model);
             }
             IdMap copy = map.copy();
             assertThat(content(copy)).isEqualTo(content(map));
@@ -72,7 +72,7 @@ class IdMapTest {
         return new StreamId(random.nextInt(5) == 0 ? -1 - random.nextInt(30) : random.nextInt(60), random.nextInt(30));
     }
 
-    private void look(Random random, IdMap map, NavigableMap<StreamId, Long> model) {
+    private void poll(Random random, IdMap map, NavigableMap<StreamId, Long> model) {
         for (int i = 0; i < 100; i++) {
             StreamId id = id(random);
             assertThat(shown(map, map.floor(id.ms(), id.seq()))).as("seed %d", seed).isEqualTo(model.floorKey(id));

@@ -3,7 +3,7 @@ package dev.balsa.node.cli.cluster;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.GroupCount;
-import dev.balsa.node.cli.remote.SlotOrders;
+import dev.balsa.node.cli.remote.SlotRequests;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.UserError;
@@ -57,7 +57,7 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             @Mixin AnyNode cluster)
             throws IOException, InterruptedException {
         BitSet desired = parse(slots);
-        SlotOrders orders = orders(cluster);
+        SlotRequests orders = slotRequests(cluster);
         PrintWriter out = spec.commandLine().getOut();
         if (dryRun) {
             List<String> plan = orders.plan(desired, target);
@@ -87,7 +87,7 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
         GroupCount groups = new GroupCount(() -> cluster.report(access), access);
-        SlotOrders orders = orders(cluster);
+        SlotRequests orders = slotRequests(cluster);
         if (dryRun) {
             List<String> plan = Stream.concat(groups.underWay().stream(), orders.underWay().stream()).toList();
             (plan.isEmpty() ? List.of("nothing: no slots are moving") : plan).forEach(this::say);
@@ -110,12 +110,12 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         }
     }
 
-    private static SlotOrders orders(AnyNode cluster) {
+    private static SlotRequests slotRequests(AnyNode cluster) {
         ConnectOptions access = cluster.access();
-        return new SlotOrders(() -> cluster.report(access), access);
+        return new SlotRequests(() -> cluster.report(access), access);
     }
 
-    private static void awaitMoved(SlotOrders orders, int timeout, PrintWriter out)
+    private static void awaitMoved(SlotRequests orders, int timeout, PrintWriter out)
             throws IOException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean moved = orders.await(until, left -> {

@@ -30,7 +30,7 @@ public final class Balance {
         return metadata.apply(new SpecChange.SetBalance(next), false);
     }
 
-    /** What is wished, as the leader of the first group says. */
+    /** Returns the policy, as the leader of the metadata group reports it. */
     static PlacementPolicy policy(ClusterReport report) {
         return PlacementPolicy.of(ofFirstLeader(report, "wishes"));
     }

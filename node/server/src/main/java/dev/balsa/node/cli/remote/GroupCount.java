@@ -31,12 +31,12 @@ public final class GroupCount {
     private static final String DESIRED = "groups-wished";
 
     private final Supplier<ClusterReport> reports;
-    private final SlotOrders orders;
+    private final SlotRequests orders;
     private final MetadataClient metadata;
 
     public GroupCount(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
-        this.orders = new SlotOrders(reports, access);
+        this.orders = new SlotRequests(reports, access);
         this.metadata = new MetadataClient(reports, access);
     }
 
@@ -130,7 +130,7 @@ public final class GroupCount {
 
     // -- what it means ----------------------------------------------------------------------------------------------
 
-    /** What a wish would do, in one sentence each; none: nothing. */
+    /** Describes what the request would do, in one sentence for each step. */
     public List<String> plan(int count) throws IOException, InterruptedException {
         requirePossible(count);
         ClusterReport report = able();
@@ -179,7 +179,7 @@ public final class GroupCount {
             ClusterReport report = reports.get();
             int groups = report.map().groups().size();
             try {
-                // Not what the nodes say: they may not have heard of the wish.
+                // The status of a node may be older than the request.
                 if (metadata.spec().desired() == 0) {
                     return isThere(count);
                 }

@@ -21,9 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/**
- * Sets how many nodes have a replica of each group. The placement controller chooses the nodes. Used by one thread.
- */
+/** Sets how many nodes have a replica of each group. The placement controller chooses the nodes. Used by one thread. */
 public final class ReplicaCount {
     private final ConnectOptions access;
     private final Reports reports;
@@ -46,7 +44,7 @@ public final class ReplicaCount {
         return reports.ask(List.of());
     }
 
-    /** What is wished, as the leader of the first group says. */
+    /** Returns the desired spread, as the leader of the metadata group reports it. */
     public static PlacementPolicy.Spread desired(ClusterReport report) {
         return Balance.policy(report).spread();
     }
@@ -85,14 +83,14 @@ public final class ReplicaCount {
             }
         }
         ClusterSpec now = metadata.spec();
-        if (!now.isDone() || new SlotOrders(this::report, access).left(report.map()) > 0) {
+        if (!now.isDone() || new SlotRequests(this::report, access).left(report.map()) > 0) {
             throw new UserError("groups or slots are moving now: wait for the end, or end it with"
                     + " 'balsa cluster cancel'");
         }
         return report;
     }
 
-    /** What a wish would do, in one sentence each; none: nothing. */
+    /** Describes what the request would do, in one sentence for each step. */
     public List<String> plan(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
         ClusterMap map = report.map();
@@ -145,7 +143,7 @@ public final class ReplicaCount {
         return Polling.forGroups(untilNanos, () -> notThere(report(), next), progress);
     }
 
-    /** The groups whose leaders do not have as many members as wished, or not those of the map. */
+    /** The groups whose leaders do not have as many members as desired, or not those of the map. */
     private static List<Integer> notThere(ClusterReport report, PlacementPolicy.Spread desired) {
         int nodes = report.map().nodes().size();
         return report.leads().stream().filter(lead -> {

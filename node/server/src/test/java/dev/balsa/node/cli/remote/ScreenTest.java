@@ -41,7 +41,7 @@ class ScreenTest {
     }
 
     @Test
-    void top_tells_what_is_asked_what_takes_memory_what_was_slow_and_what_happened() {
+    void top_reports_what_is_asked_what_takes_memory_what_was_slow_and_what_happened() {
         String shown = TopTable.of(report(), COLUMNS);
         assertThat(shown).contains("✕ not well", "✕ no route", "node 1  41,203,118   5.0GB", "node 2 down",
                 "session:", "41 ms", "sync 40 ms", "SET xxx", "node 1 leads group 0").doesNotContain("\u001b");
@@ -49,7 +49,7 @@ class ScreenTest {
     }
 
     @Test
-    void a_table_leaves_out_what_matters_least_where_there_is_no_room() {
+    void a_table_leaves_out_what_matters_least_where_there_is_no_space() {
         assertThat(StatusTable.of(report(), 1_000)).contains("CLUSTER", "COMMITTED", "SNAPSHOT", "41203118");
         String narrow = StatusTable.of(report(), COLUMNS);
         assertThat(narrow).contains("STATE", "LEADS", "LEADER", "FOLLOWERS", "down")

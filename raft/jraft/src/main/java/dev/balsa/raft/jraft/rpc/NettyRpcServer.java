@@ -183,11 +183,6 @@ public final class NettyRpcServer implements RpcServer {
         return bind.equals(endpoint);
     }
 
-    /** Number of connections whose peer has introduced itself. */
-    public int connectionCount() {
-        return connections.size();
-    }
-
     /** Stops listening and closes every connection; waits for it unless called on a loop. */
     @Override
     public synchronized void shutdown() {

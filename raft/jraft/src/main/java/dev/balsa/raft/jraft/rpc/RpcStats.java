@@ -12,11 +12,6 @@ public final class RpcStats {
 
     RpcStats() {}
 
-    /** Requests written to a connection. */
-    public long requestsSent() {
-        return requests.sum();
-    }
-
     /** Requests of peers that were handled here. */
     public long requestsHandled() {
         return handled.sum();

@@ -32,7 +32,7 @@ class RingGuardTest {
     }
 
     @Test
-    void what_a_thread_of_jraft_throws_is_told_and_ends_the_waiting_for_it() {
+    void what_a_thread_of_jraft_throws_is_reported_and_ends_the_waiting_for_it() {
         var ended = new AtomicReference<Status>();
         var told = new AtomicReference<Throwable>();
         var waiting = new LogManager.StableClosure(null) {
@@ -92,7 +92,8 @@ class RingGuardTest {
     @Test
     void nobody_helps_before_jrafts_thread_has_come_by() {
         publish(10);
-        assertThat(guard.help(event -> true)).as("it may be at an event that it took before there was a guard").isFalse();
+        assertThat(guard.help(event -> true)).as("it may be at an event that it took before there was a guard")
+                .isFalse();
         assertThat(handled).isEmpty();
     }
 

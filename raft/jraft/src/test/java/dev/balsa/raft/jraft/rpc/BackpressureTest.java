@@ -66,7 +66,8 @@ class BackpressureTest {
                 reply.get(30, TimeUnit.SECONDS);
             }
             await().until(() -> pair.client.checkConnection(pair.endpoint, true));
-            assertThat(pair.send(RpcPair.append(1, FRAME), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
+            assertThat(pair.send(RpcPair.append(1, FRAME), 20_000).get(30, TimeUnit.SECONDS))
+                    .isEqualTo(RpcPair.reply(1));
         }
     }
 
@@ -116,7 +117,7 @@ class BackpressureTest {
     }
 
     @Test
-    void what_waits_for_a_stopped_peer_times_out_and_gives_its_room_back() throws Exception {
+    void what_waits_for_a_stopped_peer_times_out_and_gives_its_space_back() throws Exception {
         try (RpcPair pair = new RpcPair(CONFIG)) {
             CountDownLatch release = hold(pair);
             int accepted = 0;

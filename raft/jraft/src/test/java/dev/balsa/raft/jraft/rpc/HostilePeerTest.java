@@ -218,7 +218,7 @@ class HostilePeerTest {
     }
 
     @Test
-    void connections_beyond_the_limit_are_closed_and_room_is_made_by_those_that_leave() throws Exception {
+    void connections_beyond_the_limit_are_closed_and_places_are_freed_by_those_that_leave() throws Exception {
         List<RawPeer> open = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             open.add(new RawPeer(port));

@@ -75,7 +75,8 @@ class RpcContractTest {
         awaitConnected();
         Object reply = pair.client.invokeSync(pair.endpoint, RpcPair.append(7, 100), 20_000);
         assertThat(reply).isEqualTo(RpcPair.reply(7));
-        Object pong = pair.client.invokeSync(pair.endpoint, PingRequest.newBuilder().setSendTimestamp(1).build(), 20_000);
+        Object pong = pair.client.invokeSync(pair.endpoint, PingRequest.newBuilder().setSendTimestamp(1).build(),
+                20_000);
         assertThat(pong).isInstanceOfSatisfying(ErrorResponse.class, it -> assertThat(it.getErrorCode()).isZero());
     }
 
@@ -335,7 +336,7 @@ class RpcContractTest {
     }
 
     @Test
-    void a_closed_connection_is_told_to_listeners_with_its_address_and_attributes() throws Exception {
+    void a_closed_connection_is_reported_to_listeners_with_its_address_and_attributes() throws Exception {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
         pair.server.registerConnectionClosedEventListener(
                 (address, connection) -> told.add(address + " " + connection.getAttribute("key")));

@@ -26,7 +26,7 @@ class SpareFollowersTest {
         return gather;
     }
 
-    private void settle() {
+    private void commit() {
         for (int i = 0; i < 200; i++) {
             entry(NEAR, FAR);
         }
@@ -34,7 +34,7 @@ class SpareFollowersTest {
 
     @Test
     void entries_wait_some_round_trips_for_who_answers_behind_the_commit() {
-        settle();
+        commit();
         assertThat(entry(NEAR, FAR)).isBetween(3 * TRIP, SpareFollowers.ROUND_TRIPS * TRIP);
     }
 
@@ -47,15 +47,15 @@ class SpareFollowersTest {
 
     @Test
     void an_entry_after_a_pause_leaves_at_once() {
-        settle();
+        commit();
         now += SpareFollowers.GATHER_NANOS_MAX;
         assertThat(entry(NEAR, FAR)).isZero();
         assertThat(entry(NEAR, FAR)).isPositive();
     }
 
     @Test
-    void one_commit_that_had_to_wait_ends_it_but_not_one_that_was_won_by_chance() {
-        settle();
+    void one_commit_that_had_to_wait_ends_it_but_not_one_that_was_won_by_luck() {
+        commit();
         spares.answered(FAR, TRIP, true, true);
         long gather = entry(NEAR, FAR);
         assertThat(gather).isPositive();
@@ -64,8 +64,8 @@ class SpareFollowersTest {
     }
 
     @Test
-    void who_is_spare_gets_another_chance() {
-        settle();
+    void who_is_spare_gets_another_attempt() {
+        commit();
         int atOnce = 0;
         for (int i = 0; i < SpareFollowers.SPARE_ANSWERS; i++) {
             atOnce += entry(NEAR, FAR) == 0 ? 1 : 0;

@@ -54,8 +54,8 @@ public final class LogStorageBenchmark {
 
     private static void measure(Path directory, int[] shape, boolean print) throws IOException {
         int appends = (int) Math.max(100, Math.min(400, 200_000_000L / ROUNDS / ((long) shape[0] * shape[1])));
-        Figures segments = new Figures("segments");
-        Figures rocks = new Figures("RocksDB");
+        Stats segments = new Stats("segments");
+        Stats rocks = new Stats("RocksDB");
         Path segmentsAt = directory.resolve("bench-segments");
         Path rocksAt = directory.resolve("bench-rocksdb");
         delete(segmentsAt);
@@ -90,7 +90,7 @@ public final class LogStorageBenchmark {
     }
 
     /** What one storage needed over all rounds. */
-    private static final class Figures {
+    private static final class Stats {
         private final String name;
         private final List<Long> nanos = new ArrayList<>();
         private long wallNanos;
@@ -98,7 +98,7 @@ public final class LogStorageBenchmark {
         private long cpuTicks;
         private long switches;
 
-        Figures(String name) {
+        Stats(String name) {
             this.name = name;
         }
 
@@ -175,7 +175,7 @@ public final class LogStorageBenchmark {
             delete(at);
             LogStorage storage = new SegmentLogStorage(at, SegmentLogConfig.defaults().withSync(false));
             open(storage);
-            Figures figures = new Figures("scan");
+            Stats figures = new Stats("scan");
             figures.run(storage, new int[] {64, bytes}, 400_000_000 / 64 / bytes, 0);
             storage.shutdown();
             for (int i = 0; i < 3; i++) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A key whose slot moves is in one group at every moment, and what comes too late is left out on every replica. */
-final class MovingSlotsTest {
+final class SlotMigrationStateTest {
     /** Of the key "a". */
     private static final String SLOT = "15495";
 
@@ -106,7 +106,7 @@ final class MovingSlotsTest {
         while (source.state.keyspace().reclaim(10)) {
             assertThat(source.size()).isEqualTo(1);
         }
-        assertThat(source.state.slots().orders()).isEmpty();
+        assertThat(source.state.slots().requests()).isEmpty();
     }
 
     @Test

@@ -18,17 +18,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Orders for slots: whoever has some of them sends them where they are wished, and goes on when its leader changes.
+ * Requests slot migrations. Each group exports those of the slots that it owns, also across a change of leader.
  * Used by one thread.
  */
-public final class SlotOrders {
+public final class SlotRequests {
     private static final int LOOK_MILLIS = 500;
 
     private final Supplier<ClusterReport> reports;
     private final ConnectOptions access;
 
     /** @param reports says anew who leads */
-    public SlotOrders(Supplier<ClusterReport> reports, ConnectOptions access) {
+    public SlotRequests(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.access = access;
     }
@@ -63,7 +63,7 @@ public final class SlotOrders {
     public List<String> underWay() throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         for (ClusterMap.Group group : reports.get().map().groups()) {
-            state(group).orders().forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
+            state(group).requests().forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
                     + slots.cardinality() + " slots that are to go to group " + target + ": " + Slots.text(slots)));
         }
         return lines;
@@ -101,7 +101,7 @@ public final class SlotOrders {
             boolean mapped = true;
             for (ClusterMap.Group group : map.groups()) {
                 SlotReport state = state(group);
-                left += state.ordered();
+                left += state.requested();
                 mapped &= state.coming().isEmpty() && state.leaving().isEmpty() && state.held().equals(group.slotSet());
             }
             if (left == 0 && mapped) {
@@ -131,7 +131,7 @@ public final class SlotOrders {
     int left(ClusterMap map) throws IOException, InterruptedException {
         int left = 0;
         for (ClusterMap.Group group : map.groups()) {
-            left += state(group).ordered();
+            left += state(group).requested();
         }
         return left;
     }

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class SendersTest {
+class SessionTableTest {
     private static final long MINUTE = 60_000;
 
     private final SessionTable senders = new SessionTable();
@@ -30,7 +30,7 @@ class SendersTest {
     }
 
     @Test
-    void a_sender_that_has_ended_writes_no_more_and_its_replies_can_be_asked_for_again() {
+    void a_session_that_has_ended_writes_no_more_and_its_replies_can_be_asked_for_again() {
         assertThat(senders.open(7, 2, 0)).isTrue();
         assertThat(senders.open(7, 2, 0)).isFalse();
         ran(senders, 7, 1, "+OK", 0);
@@ -47,7 +47,7 @@ class SendersTest {
     }
 
     @Test
-    void replies_that_were_heard_are_dropped_and_no_others() {
+    void replies_that_were_received_are_dropped_and_no_others() {
         assertThat(senders.open(7, 2, 0) && senders.open(8, 2, 0)).isTrue();
         Objects.requireNonNull(senders.find(8)).oneAtATime();
         for (int number = 1; number <= 3; number++) {
@@ -73,7 +73,7 @@ class SendersTest {
 
     @Test
     void a_snapshot_has_all_of_it() {
-        Random random = new Random(Seed.of(SendersTest.class));
+        Random random = new Random(Seed.of(SessionTableTest.class));
         for (long id = 1; id < 5; id++) {
             senders.open(id, 3, 0);
             for (int number = 1; number < 20_000; number++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** BALSA SETGROUPS: what is to become of the groups. */
-final class GroupPlanTest {
+final class ClusterSpecTest {
     @RegisterExtension
     final AppliedLog log = new AppliedLog(1);
 
@@ -36,7 +36,7 @@ final class GroupPlanTest {
         set(first);
         set(ClusterSpec.NONE.withGroupCount(5, List.of(0)));
         assertThat(inForce()).isEqualTo(first);
-        ClusterSpec founding = first.found(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
+        ClusterSpec founding = first.bootstrap(List.of(0), List.of(List.of("a", "b"), List.of("b", "c")));
         set(founding);
         log.restart(directory);
         assertThat(inForce()).isEqualTo(founding);
@@ -64,9 +64,9 @@ final class GroupPlanTest {
     void no_group_ever_gets_the_number_of_another_one() {
         ClusterSpec fewer = ClusterSpec.NONE.withGroupCount(1, List.of(0, 1, 2)).withGroupCount(0, List.of(0));
         List<List<String>> two = List.of(List.of("a"), List.of("a"));
-        assertThat(fewer.found(List.of(0), two).bootstrapping().keySet()).containsExactly(3, 4);
-        ClusterSpec givenUp = fewer.found(List.of(0), two).givenUp();
+        assertThat(fewer.bootstrap(List.of(0), two).bootstrapping().keySet()).containsExactly(3, 4);
+        ClusterSpec givenUp = fewer.bootstrap(List.of(0), two).givenUp();
         assertThat(givenUp.isDone()).isTrue();
-        assertThat(givenUp.found(List.of(0), two.subList(0, 1)).bootstrapping().keySet()).containsExactly(5);
+        assertThat(givenUp.bootstrap(List.of(0), two.subList(0, 1)).bootstrapping().keySet()).containsExactly(5);
     }
 }
