@@ -18,9 +18,11 @@ class CompiledTest {
     private static final int PROGRAMS = Integer.getInteger("balsa.programs", 300);
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private static void same(String program, Limits limits, int compileAfter, String what) {
-        assertThat(LuaHost.measured(program, limits, compileAfter)).as("%s\n%s", what, program)
-                .isEqualTo(LuaHost.measured(program, limits, NEVER));
+    private static void same(String program, Limits limits, String what, int... compileAfter) {
+        var interpreted = LuaHost.measured(program, limits, NEVER);
+        for (int threshold : compileAfter) {
+            assertThat(LuaHost.measured(program, limits, threshold)).as("%s\n%s", what, program).isEqualTo(interpreted);
+        }
     }
 
     @Test
@@ -30,8 +32,7 @@ class CompiledTest {
             String program = LuaPrograms.next(random);
             String what = "-Dbalsa.seed=" + (SEED + i);
             Limits limits = new Limits(3_000_000, 64 << 20, 5_000, 1 << 20);
-            same(program, limits, 0, what);
-            same(program, limits, 1 + random.nextInt(300), what);
+            same(program, limits, what, 0, 1 + random.nextInt(300));
         }
     }
 
@@ -41,9 +42,9 @@ class CompiledTest {
             Random random = new Random(SEED + i);
             String program = LuaPrograms.next(random);
             String what = "limits, -Dbalsa.seed=" + (SEED + i);
-            same(program, new Limits(2_000 + random.nextInt(4000), 64 << 20, 5_000, 1 << 20), 0, what);
-            same(program, new Limits(3_000_000, 20_000 + random.nextInt(20_000), 5_000, 1 << 20), 0, what);
-            same(program, new Limits(3_000_000, 64 << 20, 10 + random.nextInt(100), 40), random.nextInt(200), what);
+            same(program, new Limits(2_000 + random.nextInt(4000), 64 << 20, 5_000, 1 << 20), what, 0);
+            same(program, new Limits(3_000_000, 20_000 + random.nextInt(20_000), 5_000, 1 << 20), what, 0);
+            same(program, new Limits(3_000_000, 64 << 20, 10 + random.nextInt(100), 40), what, random.nextInt(200));
         }
     }
 
@@ -86,10 +87,8 @@ class CompiledTest {
                 + " return even(500)"})
     void these_programs_do_so_too(String program) {
         String source = "print((function(...) print(select('#', ...), ...) end)((function() " + program + " end)()))";
-        for (int after : new int[] {0, 1, 40}) {
-            same(source, Limits.DEFAULT, after, "");
-            same(source, new Limits(400, 1 << 20, 100, 1 << 20), after, "");
-        }
+        same(source, Limits.DEFAULT, "", 0, 1, 40);
+        same(source, new Limits(400, 1 << 20, 100, 1 << 20), "", 0, 1, 40);
     }
 
     @Test
@@ -118,9 +117,7 @@ class CompiledTest {
         String source = "local function add(a, b) return a + b end local s = 0 for i = 1, 50 do s = add(s, i) end"
                 + " for i = 1, 50 do s = add('1', i) end local t = setmetatable({}, {__add = function() return 'sum' end})"
                 + " for i = 1, 50 do s = add(t, i) end print(s, add(1, 2))";
-        for (int after : new int[] {0, 20, 300}) {
-            same(source, Limits.DEFAULT, after, "");
-        }
+        same(source, Limits.DEFAULT, "", 0, 20, 300);
         Chunk chunk = LuaSource.compile(LuaString.of(source), "=main", new Budget(Limits.DEFAULT));
         LuaState x = LuaHost.state(Limits.DEFAULT, new StringBuilder());
         x.compileAfter(0);
