@@ -75,7 +75,7 @@ final class LocalReplicas implements AutoCloseable {
     /** Checks the files of all replicas that {@link #start} will open, and changes nothing. */
     static void verify(Path directory, ClusterMap map, ClusterMap.Node self) {
         for (ClusterMap.Group group : map.groups()) {
-            String name = "g" + group.id();
+            String name = Replica.name(group.id());
             ReplicaCheck.verify(name, directory.resolve(name), self.raftAddress());
         }
     }
@@ -86,7 +86,7 @@ final class LocalReplicas implements AutoCloseable {
         for (ClusterMap.Group group : map.groups()) {
             boolean initial = map.epoch() == 1 && !initialMap.isLost(group.id());
             // It may still count as a member where it is no longer to be one.
-            if (isMember(group) || Files.isDirectory(config.dir().resolve("g" + group.id()))) {
+            if (isMember(group) || Files.isDirectory(config.dir().resolve(Replica.name(group.id())))) {
                 groups.add(open(group, addresses(map, id -> initial || isOther(group, id))));
             }
         }
@@ -112,7 +112,7 @@ final class LocalReplicas implements AutoCloseable {
 
     /** @param initialMembers or, without this node among them, those who have the group's data already */
     private Replica open(ClusterMap.Group group, List<String> initialMembers) {
-        String name = "g" + group.id();
+        String name = Replica.name(group.id());
         RaftConfig raftConfig = new RaftConfig(
                 name,
                 config.dir().resolve(name),
@@ -178,7 +178,7 @@ final class LocalReplicas implements AutoCloseable {
                 LOG.info("group {} is on other nodes now", id);
                 groups.remove(group);
                 group.end();
-                Directories.remove(config.dir().resolve("g" + id));
+                Directories.remove(config.dir().resolve(Replica.name(id)));
             }
         }
     }

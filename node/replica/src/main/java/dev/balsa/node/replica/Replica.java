@@ -95,7 +95,7 @@ public final class Replica implements AutoCloseable {
         ScriptReach reach = new ScriptReach(spec.slots(), shared.environment().messages());
         this.load = new GroupLoad(loop, shared.observer());
         EntryRunner runner = new EntryRunner(empty, new LongReplies(loop), load, shared.environment()::nanos, reach);
-        this.slots = new SlotGroup("g" + spec.id(), config, loop, shared.environment(), runner, seed);
+        this.slots = new SlotGroup(name(spec.id()), config, loop, shared.environment(), runner, seed);
         this.stats = GroupStats.of(runner);
         slots.onChange(this::publish);
         this.machine = new SlotGroupStateMachine(
@@ -518,5 +518,10 @@ public final class Replica implements AutoCloseable {
         }).syncUninterruptibly();
         raft.close();
         loop().submit(machine::close).syncUninterruptibly();
+    }
+
+    /** Returns the name of a group in Raft messages and in the data directory. */
+    public static String name(int group) {
+        return "g" + group;
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.bootstrap;
 
+import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proxy.config.ConfigFile;
@@ -197,6 +198,6 @@ public final class InitialMap {
     }
 
     private Path group(int id) {
-        return directory.resolve("g" + id);
+        return directory.resolve(Replica.name(id));
     }
 }

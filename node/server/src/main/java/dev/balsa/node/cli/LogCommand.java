@@ -1,6 +1,7 @@
 package dev.balsa.node.cli;
 
 import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.replica.Replica;
 import dev.balsa.proxy.config.UserError;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ final class LogCommand extends Subcommand implements Runnable {
 
     /** The directory of a group in a node's, or the error that says what is there instead. */
     static Path groupDirectory(Path directory, int group) {
-        Path found = directory.resolve("g" + group);
+        Path found = directory.resolve(Replica.name(group));
         if (!Files.isDirectory(found.resolve("log"))) {
             throw new UserError(found.resolve("log") + " is not there: is " + directory
                     + " a node's dir, and does it have group " + group + "?");
