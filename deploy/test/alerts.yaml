@@ -21,7 +21,7 @@ tests:
       - {series: 'redis_memory_used_bytes{job="balsa-nodes", instance="a"}', values: 500x60}
       - {series: 'redis_memory_max_bytes{job="balsa-nodes", instance="a"}', values: 0x60}
       - {series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 9000000000x60}
-      - {series: 'balsa_group_well{job="balsa-nodes", instance="a", group="0"}', values: 1x60}
+      - {series: 'balsa_group_healthy{job="balsa-nodes", instance="a", group="0"}', values: 1x60}
       - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="0.01"}', values: 0+100x60}
       - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+100x60}
       - {series: 'balsa_gc_pause_seconds_bucket{job="balsa-nodes", instance="a", le="0.01"}', values: 0+1x60}
@@ -52,7 +52,7 @@ tests:
       - {series: 'redis_memory_used_bytes{job="balsa-nodes", instance="a"}', values: 950x60}
       - {series: 'redis_memory_max_bytes{job="balsa-nodes", instance="a"}', values: 1000x60}
       - {series: 'balsa_certificate_expiry_timestamp_seconds{job="balsa-nodes", instance="a"}', values: 86400x60}
-      - {series: 'balsa_group_well{job="balsa-nodes", instance="a", group="0"}', values: 0x60}
+      - {series: 'balsa_group_healthy{job="balsa-nodes", instance="a", group="0"}', values: 0x60}
       - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="0.1"}', values: 0+90x60}
       - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="1"}', values: 0+100x60}
       - {series: 'balsa_request_seconds_bucket{job="balsa-nodes", instance="a", le="+Inf"}', values: 0+100x60}

@@ -107,7 +107,7 @@ groups:
           summary: "the certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           description: New files are taken up without a restart.
       - alert: BalsaReplicaIll
-        expr: balsa_group_well == 0
+        expr: balsa_group_healthy == 0
         for: 1m
         labels: {severity: warning}
         annotations:

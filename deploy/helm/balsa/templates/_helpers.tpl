@@ -56,7 +56,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
     "node-id" "the chart" "node-name" "the chart" "cluster-node" "replicas" "cluster-members" "replicas"
     "requirepass" "auth.existingSecret" "cluster-secret" "auth.existingSecret" "user" "users.existingSecret" "aclfile" "users.existingSecret"
     "tls-cluster" "tls.enabled" "tls-replication" "tls.enabled" "tls-auth-clients" "tls.authClients"
-    "backup-to" "backup.to" "backup-every" "backup.every" "backup-for" "backup.for" "backup-key-file" "backup.keySecret"
+    "backup-to" "backup.to" "backup-every" "backup.every" "backup-for" "backup.for" "backup-retention" "backup.for" "backup-key-file" "backup.keySecret"
     "tls-cert-file" "tls.existingSecret" "tls-key-file" "tls.existingSecret" "tls-ca-cert-file" "tls.existingSecret" }}
 {{- range $name, $value := .Values.config }}
 {{- with get $own (lower $name) }}{{ fail (printf "config.%s is set by %s: take it out of config" $name .) }}{{ end }}

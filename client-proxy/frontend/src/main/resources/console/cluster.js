@@ -74,6 +74,9 @@ export function complaints(all, memory) {
     }
   }
   for (const { node, status } of all) {
+    if (status?.['durability-warning']) {
+      said.push(`${title(node.name)}: ${status['durability-warning']}.`);
+    }
     if (status?.['backup-trouble']) {
       said.push(`${title(node.name)} can write no backup: ${status['backup-trouble']}`);
     }

@@ -53,7 +53,7 @@ export class Backups extends Live {
       figure(newest === undefined ? 'none yet' : ago(newest[1]), `newest backup; a new one each ${settings['backup-every']}`),
       log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'newest change that is kept')
         : figure('not kept', 'changes in between: backup-log is no'),
-      figure(settings['backup-for'] || 'for ever', 'backups are kept')),
+      figure(settings['backup-retention'] || 'for ever', 'backups are kept')),
     h('p', { class: 'later', role: 'status' }, `${kept.copying ? 'One is being written now' : 'They are written'} by ${kept.node.name} to ${kept.place}.`),
     h(Table, {
       label: 'Backups', empty: 'There is none yet.',

@@ -54,9 +54,9 @@ public final class Faults {
                         Need.CLOCKS, new WrongClock(true)),
                 new Fault("proxy-kill", "kill -9 of the proxy that a third of the clients go through", Need.PROXY,
                         new KilledProxy()),
-                new Fault("loan-kill", "kill -9 of front, lender or home at a step of a command over several groups",
+                new Fault("txn-kill", "kill -9 of front, lender or home at a step of a command over several groups",
                         Need.TRIPWIRES, new AtCommitStep(true)),
-                new Fault("loan-pause", "front, lender or home stands still at such a step", Need.TRIPWIRES,
+                new Fault("txn-pause", "front, lender or home stands still at such a step", Need.TRIPWIRES,
                         new AtCommitStep(false)),
                 new Fault("move-slots", "up to a third of the slots move to one group", Need.NOTHING, new MovedSlots()),
                 new Fault("move-kill", "kill -9 of who leads source, target or group 0 at a step of a move",
@@ -97,7 +97,8 @@ public final class Faults {
             case "all" -> true;
             case "partition", "clock" -> fault.name().startsWith(name + "-");
             case "disk" -> fault.need() == Need.DISKS || fault.need() == Need.FILES;
-            default -> fault.name().equals(name);
+            // The transaction faults were released as loan-kill and loan-pause.
+            default -> fault.name().equals(name.replaceFirst("^loan-", "txn-"));
         };
     }
 }

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "  stale-reads    reads do not ask whether their node still leads",
             "  lost-ack       a write of unknown outcome is answered with OK",
             "  double-apply   a write of unknown outcome is sent again, without its request id",
-            "  forgets-void   a command runs although its keys were given back; needs the fault loan-pause",
+            "  forgets-void   a command runs although its keys were given back; needs the fault txn-pause",
             "  passes-loans   nobody waits for keys that are lent",
             "  returns-early  keys are given back before their command has run",
             "  resumes-blind  a new leader says that no write of a lost link has run",

@@ -18,6 +18,7 @@ import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.ControllerLoop;
@@ -162,6 +163,7 @@ final class NodeBuilder {
         node.onClose(services.backups()::close);
         node.serving(new GracefulShutdown(registry, () -> view.transferAll(null), clients.clients(), listeners::close));
         openPorts(listeners, routing.tls);
+        Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();
         if (http != null) {
             http.serve(administration.metrics(), clients);

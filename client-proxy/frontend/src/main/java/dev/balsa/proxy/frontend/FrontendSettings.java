@@ -182,19 +182,19 @@ public final class FrontendSettings implements RouteLimits {
             protectedMode = value.equals("yes");
             return null;
         });
-        settings.onChange("commands-span-groups", value -> {
+        settings.onChange("cross-group-commands", value -> {
             spansGroups = value.equals("yes");
             return null;
         });
-        settings.onChange("resume-writes-millis", value -> {
+        settings.onChange("write-recovery-timeout-millis", value -> {
             resumeWritesMillis = Long.parseLong(value);
             return null;
         });
-        settings.onChange("several-groups", value -> {
+        settings.onChange("cross-group-atomicity", value -> {
             splitsNothing = value.equals("atomic");
             return null;
         });
-        settings.onChange("loan-max-bytes", value -> {
+        settings.onChange("cross-group-max-bytes", value -> {
             // A value is copied several times on its way.
             crossGroupMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32);
             return null;

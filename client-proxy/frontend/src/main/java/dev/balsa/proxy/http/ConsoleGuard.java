@@ -51,7 +51,7 @@ final class ConsoleGuard {
         }
         return local || config.tls() || config.plain() ? null
                 : Answer.of(403, "a password would cross the network in the clear: set http-tls yes, "
-                        + "or http-plain yes if a proxy in front speaks TLS");
+                        + "or http-allow-plaintext-auth yes if a proxy in front speaks TLS");
     }
 
     /** What a proxy says that hands requests of others on. */

@@ -19,7 +19,7 @@ public record HttpConfig(int port, List<String> bind, boolean tls, boolean plain
     public static HttpConfig of(UnaryOperator<String> values) {
         return new HttpConfig(Integer.parseInt(values.apply("http-port")),
                 List.of(values.apply("http-bind").split(" +", -1)), values.apply("http-tls").equals("yes"),
-                values.apply("http-plain").equals("yes"),
+                values.apply("http-allow-plaintext-auth").equals("yes"),
                 Set.of(values.apply("http-hosts").toLowerCase(Locale.ROOT).split(" +", -1)));
     }
 }

@@ -26,7 +26,7 @@ public final class Upstreams implements AutoCloseable {
 
     /** Follows how long writes wait to hear what became of them when their leader is lost; 0: they do not. */
     public void follow(Settings of) {
-        of.onChange("resume-writes-millis", value -> {
+        of.onChange("write-recovery-timeout-millis", value -> {
             resumeMillis = Long.parseLong(value);
             return null;
         });

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -65,13 +66,13 @@ public final class ConfigRewrite {
             String value = atTheEnd ? null : left.remove(name);
             // A second line of the same name would win over the first: it goes.
             if (value != null) {
-                result.add(line(name, value));
+                result.add(line(name, value, line));
             }
         }
         if (!left.isEmpty() && !lines.contains(SIGNATURE)) {
             result.add(SIGNATURE);
         }
-        left.forEach((name, value) -> result.add(line(name, value)));
+        left.forEach((name, value) -> result.add(line(name, value, "")));
         return result;
     }
 
@@ -86,10 +87,13 @@ public final class ConfigRewrite {
         return directive == null ? "" : directive.name();
     }
 
-    private String line(String name, String value) {
+    /** Uses the released name unless the replaced line has the new one, so that the file survives a rollback. */
+    private String line(String name, String value, String replaced) {
         Directive directive = table.find(name);
+        boolean asWritten = replaced.strip().toLowerCase(Locale.ROOT).startsWith(name);
+        String spelling = directive == null || asWritten ? name : directive.releasedName();
         boolean words = directive != null && directive.kind().words() != 1;
-        return name + " " + (words && !value.isEmpty() ? Stream.of(value.split(" ", -1))
+        return spelling + " " + (words && !value.isEmpty() ? Stream.of(value.split(" ", -1))
                 .map(word -> word.matches("[!#-&(-~]*") ? word : ConfigFile.quote(word))
                 .collect(Collectors.joining(" ")) : ConfigFile.quote(value));
     }

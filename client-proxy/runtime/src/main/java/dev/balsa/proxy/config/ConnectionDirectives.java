@@ -17,24 +17,24 @@ public final class ConnectionDirectives {
                     + "addresses turns it off."),
             live("tcp-keepalive", new Whole(0, Integer.MAX_VALUE), "300",
                     "Seconds after which a silent connection is probed; 0: never."),
-            live("resume-writes-millis", new Whole(0, 3_600_000), "10000",
+            live("write-recovery-timeout-millis", new Whole(0, 3_600_000), "10000",
                     "How long a write whose leader is lost waits for the next one to say what became of it, or to take "
-                    + "it; 0: its connection is closed."),
-            live("commands-span-groups", new Flag(), "yes",
+                    + "it; 0: its connection is closed.").formerly("resume-writes-millis"),
+            live("cross-group-commands", new Flag(), "yes",
                     "Whether commands, transactions and scripts run whose keys belong to several groups; no: they "
-                    + "answer CROSSSLOT."),
-            live("loan-max-bytes", new Kind.Bytes(0, 1 << 30), "67108864",
+                    + "answer CROSSSLOT.").formerly("commands-span-groups"),
+            live("cross-group-max-bytes", new Kind.Bytes(0, 1 << 30), "67108864",
                     "The most bytes of values that go from group to group for such a command; at most a 32nd of the "
-                    + "heap."),
-            live("several-groups", new Kind.Choice(List.of("split", "atomic")), "split",
+                    + "heap.").formerly("loan-max-bytes"),
+            live("cross-group-atomicity", new Kind.Choice(List.of("split", "atomic")), "split",
                     "Whether MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL are atomic in each group, which is "
-                    + "faster, or as a whole."),
+                    + "faster, or as a whole.").formerly("several-groups"),
             start("http-port", new Whole(0, 65_535), "0", "Port for probes, metrics and the console; 0: closed."),
             start("http-bind", new Words(), "127.0.0.1", "Addresses of http-port."),
             start("http-tls", new Flag(), "no", "Whether http-port speaks TLS, with the certificates below."),
-            start("http-plain", new Flag(), "no",
+            start("http-allow-plaintext-auth", new Flag(), "no",
                     "Whether the console takes passwords in the clear from other machines: for those who have a proxy "
-                    + "in front that speaks TLS."),
+                    + "in front that speaks TLS.").formerly("http-plain"),
             start("http-hosts", new Words(), "",
                     "Names by which browsers may open the console, beside localhost and IP addresses."));
 

@@ -8,9 +8,15 @@ import java.util.List;
  * @param initial the value when the file does not name it, in the form that CONFIG GET shows
  * @param effect what a value does
  * @param settable whether CONFIG SET takes another one
- * @param note a sentence for people: what it sets; for {@link Effect#NONE} why it has none
+ * @param note the description in the reference; for {@link Effect#NONE}, the reason why it has no effect
+ * @param releasedName the name in earlier releases, which remains an alias if it differs from {@code name}
  */
-public record Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note) {
+public record Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note,
+        String releasedName) {
+    private Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note) {
+        this(name, kind, initial, effect, settable, note, name);
+    }
+
     /** When a value takes effect. */
     public enum Effect {
         /** At start; CONFIG SET answers that it cannot be changed. */
@@ -66,12 +72,17 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
 
     /** The same row, of which CONFIG SET takes other values, too: they count from the next start on. */
     public Directive later() {
-        return new Directive(name, kind, initial, effect, true, note);
+        return new Directive(name, kind, initial, effect, true, note, releasedName);
     }
 
     /** The same row, of which CONFIG SET takes no other value, as with Redis. */
     public Directive fixed() {
-        return new Directive(name, kind, initial, effect, false, note);
+        return new Directive(name, kind, initial, effect, false, note, releasedName);
+    }
+
+    /** Returns this row with the name that earlier releases use. */
+    public Directive formerly(String oldName) {
+        return new Directive(name, kind, initial, effect, settable, note, oldName);
     }
 
     /**

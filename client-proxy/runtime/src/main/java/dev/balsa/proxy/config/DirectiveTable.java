@@ -27,7 +27,10 @@ public final class DirectiveTable {
         Map<String, Directive> byName = new LinkedHashMap<>();
         rows.forEach(row -> byName.put(row.name(), row));
         this.rows = Collections.unmodifiableMap(byName);
-        this.aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
+        Map<String, String> all = new TreeMap<>(aliases);
+        rows.stream().filter(row -> !row.releasedName().equals(row.name()))
+                .forEach(row -> all.put(row.releasedName(), row.name()));
+        this.aliases = Collections.unmodifiableMap(all);
     }
 
     /** The row of a directive, by its name or an older one, in lower case; null if there is none. */

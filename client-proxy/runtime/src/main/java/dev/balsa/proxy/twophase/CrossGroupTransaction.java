@@ -70,7 +70,7 @@ final class CrossGroupTransaction {
         restartTimeout();
         long bytes = LongCommands.bytes(command.args());
         if (bytes > Math.max(SMALL_BYTES, client.limits().crossGroupMaxBytes())) {
-            failed("ERR a command with keys of several groups is longer than loan-max-bytes allows: give keys that are"
+            failed("ERR a command with keys of several groups is longer than cross-group-max-bytes allows: give keys that are"
                     + " used together a hash tag, as in {user1}:name");
         } else if (bytes > SMALL_BYTES && !large) {
             restartAsLarge();

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * sees whether the elements are still those. Used once, on an event loop.
  */
 final class SortedKeys {
-    /** What a key is taken to cost on its way, of {@code loan-max-bytes}. */
+    /** What a key is taken to cost on its way, of {@code cross-group-max-bytes}. */
     private static final int KEY_BYTES = 128;
 
     private final GroupClient client;
@@ -77,7 +77,7 @@ final class SortedKeys {
     void start() {
         Source source = sources.poll();
         if (remainingBytes() < 0) {
-            failed.accept("ERR the patterns of SORT lead to more keys of several groups than loan-max-bytes allows:"
+            failed.accept("ERR the patterns of SORT lead to more keys of several groups than cross-group-max-bytes allows:"
                     + " give them the hash tag of the sorted key");
         } else if (source == null) {
             then.accept(keys);

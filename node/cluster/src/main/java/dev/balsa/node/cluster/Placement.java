@@ -242,7 +242,7 @@ public final class Placement {
         String elsewhere = map.nodes().stream().filter(each -> hasAll(map, each.id())).findFirst()
                 .map(each -> "Ask " + each.host() + ":" + (each.port() == 0 ? each.clusterPort() : each.port())
                         + ", which has all")
-                .orElse("Have a node keep all: balsa cluster replicas N --whole NODE");
+                .orElse("Have a node keep all: balsa cluster replicas N --full-replica NODE");
         return "this node has " + has + " of " + map.groups().size() + " groups, and so not all keys. " + elsewhere;
     }
 

@@ -2,6 +2,7 @@ package dev.balsa.node.admin;
 
 import dev.balsa.node.bootstrap.ClusterVersion;
 import dev.balsa.node.cluster.LeaderUpdates;
+import dev.balsa.node.config.Durability;
 import dev.balsa.node.metrics.GroupState;
 import dev.balsa.node.metrics.GroupTable;
 import dev.balsa.node.metrics.InfoLayout;
@@ -83,7 +84,7 @@ record BalsaCommands(NodeState node, Settings settings) {
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
-        reply.map(23);
+        reply.map(28);
         text(reply, "id", node.nodeId());
         text(reply, "version", Versions.BALSA);
         number(reply, "level", node.level().number());
@@ -95,7 +96,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         number(reply, "map-epoch", node.map().epoch());
         number(reply, "groups-wished", node.desiredGroups());
         text(reply, "wishes", node.policy().text());
-        text(reply, "zone", node.config().value("zone"));
+        text(reply, "zone", node.config().zone());
         number(reply, "pid", ProcessHandle.current().pid());
         number(reply, "uptime-millis", System.currentTimeMillis() - node.startMillis());
         number(reply, "used-bytes", node.usedBytes());
@@ -105,6 +106,12 @@ record BalsaCommands(NodeState node, Settings settings) {
         text(reply, "backup-trouble", node.backups().trouble());
         number(reply, "background-failures", BackgroundFailures.count());
         text(reply, "background-failure", BackgroundFailures.last());
+        text(reply, "durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
+        // Standard names. The tools read the released ones, which older nodes report too.
+        number(reply, "cluster-version", node.level().number());
+        number(reply, "groups-desired", node.desiredGroups());
+        text(reply, "placement-policy", node.policy().text());
+        text(reply, "backup-error", node.backups().trouble());
         reply.bulk("nodes");
         nodes(reply);
         reply.bulk("groups");

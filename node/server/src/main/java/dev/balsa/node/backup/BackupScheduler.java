@@ -20,7 +20,7 @@ import org.slf4j.event.Level;
 public final class BackupScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
     private static final List<String> DIRECTIVES =
-            List.of("backup-to", "backup-every", "backup-for", "backup-log", "backup-key-file");
+            List.of("backup-to", "backup-every", "backup-retention", "backup-log", "backup-key-file");
     private static final Duration AGAIN = Duration.ofMinutes(1);
 
     private final Origin origin;
@@ -85,7 +85,7 @@ public final class BackupScheduler implements AutoCloseable {
 
     private void keep(Map<String, String> plan) {
         String place = plan.getOrDefault("backup-to", "");
-        String keep = plan.getOrDefault("backup-for", "");
+        String keep = plan.getOrDefault("backup-retention", "");
         LOG.info("keeps backups in {}", place);
         try {
             while (true) {

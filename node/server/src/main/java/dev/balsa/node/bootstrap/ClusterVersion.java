@@ -55,8 +55,7 @@ public final class ClusterVersion {
 
     /** Returns the cause and the remedy of a refusal at a level below the newest. */
     public static String unfinalizedReason(int level) {
-        return "the cluster is at level " + level + ", so that its upgrade can be undone. First: balsa cluster level "
-                + (level + 1);
+        return "the upgrade is not finalized (cluster version " + level + "); run 'balsa cluster finalize-upgrade'";
     }
 
     public int number() {

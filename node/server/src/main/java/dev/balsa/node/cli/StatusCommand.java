@@ -12,6 +12,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.proto.internal.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +37,12 @@ import picocli.CommandLine.Option;
             "  balsa status && echo all is well"
         })
 final class StatusCommand extends Subcommand implements Callable<Integer> {
+    /** The label of each warning, and its field in a node's status. */
+    private static final List<Map.Entry<String, String>> WARNINGS = List.of(
+            Map.entry("durability", "durability-warning"),
+            Map.entry("backup", "backup-trouble"),
+            Map.entry("failure", "background-failure"));
+
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private AnyNode cluster;
@@ -66,18 +73,17 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
         }
         List<String> notes = new ArrayList<>();
         if (!ClusterVersions.below(report, ClusterVersion.NEWEST).isEmpty()) {
-            notes.add("level: " + ClusterVersions.unfinalizedReason(report));
+            notes.add("upgrade: " + ClusterVersions.unfinalizedReason(report));
         }
         report.answers().stream().filter(answer -> answer.report() != null)
                 .flatMap(answer -> answer.report().text("moving").lines())
                 .forEach(line -> notes.add("moving: " + line));
         for (int i = 0; i < report.answers().size(); i++) {
             NodeReport node = report.answers().get(i).report();
-            if (node != null && !node.text("backup-trouble").isEmpty()) {
-                notes.add("backup: node " + (i + 1) + ": " + node.text("backup-trouble"));
-            }
-            if (node != null && !node.text("background-failure").isEmpty()) {
-                notes.add("failure: node " + (i + 1) + ": " + node.text("background-failure"));
+            for (Map.Entry<String, String> warning : WARNINGS) {
+                if (node != null && !node.text(warning.getValue()).isEmpty()) {
+                    notes.add(warning.getKey() + ": node " + (i + 1) + ": " + node.text(warning.getValue()));
+                }
             }
         }
         if (report.map().nodes().size() > 1 || report.map().groups().size() > 1) {

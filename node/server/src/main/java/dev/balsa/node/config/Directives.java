@@ -165,7 +165,8 @@ public final class Directives {
             live("backup-to", new Text(), "",
                     "Where backups are kept: a folder that all nodes have, or s3://bucket/name; empty: nowhere."),
             live("backup-every", new Time(false), "6h", "How often everything is copied."),
-            live("backup-for", new Time(true), "", "How long a moment can be restored; empty: for ever."),
+            live("backup-retention", new Time(true), "",
+                    "How long a moment can be restored; empty: for ever.").formerly("backup-for"),
             live("backup-log", new Flag(), "yes", "Whether each change is kept, too, and any second can be restored."),
             live("backup-standby", new Flag(), "yes",
                     "Whether all nodes remember the last minute, so that another one goes on with backup-log without a "
@@ -193,6 +194,7 @@ public final class Directives {
                     "Raft groups that share the hash slots, at the first start. Later: balsa cluster groups."),
             start("zone", new Text(), "",
                     "What fails together with this node, such as a rack; replicas go to several. Empty: its host."),
+            start("availability-zone", new Text(), "", "Valkey's name for zone; applies if zone is empty.").later(),
             live("replace-dead-after-seconds", new Whole(0, 2_592_000), "900",
                     "After so long others get a dead node's replicas, where not all have every group; 0: never."),
             live("move-bytes-per-second-max", new Bytes(64 << 10, 1L << 40), Long.toString(50 * MIB),

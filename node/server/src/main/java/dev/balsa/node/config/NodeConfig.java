@@ -178,6 +178,11 @@ public final class NodeConfig {
         return settings;
     }
 
+    /** Returns the failure domain of this node, or an empty string. */
+    public String zone() {
+        return value("zone").isEmpty() ? value("availability-zone") : value("zone");
+    }
+
     private long number(String name) {
         return Long.parseLong(value(name));
     }

@@ -210,7 +210,6 @@ final class RedisDirectives {
             none("hide-user-data-from-log", new Flag(), "yes", "the log has no data of users"),
             none("dual-channel-replication-enabled", new Flag(), "no", RAFT),
             none("extended-redis-compatibility", new Flag(), "no", "it calls itself Redis always"),
-            none("availability-zone", new Text(), "", "clients are not told"),
             none("cluster-blacklist-ttl", LARGE, "60", RAFT),
             none("cluster-slot-stats-enabled", new Flag(), "no", "there are no figures of slots"),
             none("cluster-announce-client-ipv4", new Text(), "", MEMBERS),

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class GroupTable {
     public static final List<Metric<GroupState>> ALL = List.of(
             gauge("balsa_group_has_leader", "Whether a leader is known here.", group -> group.leader() != null),
-            gauge("balsa_group_leads", "Whether this node leads the group.", GroupState::leads),
-            gauge("balsa_group_well", "Whether the replica here can take entries.", GroupState::isWell),
+            gauge("balsa_group_is_leader", "1 if this node is the leader of the group.", GroupState::leads),
+            gauge("balsa_group_leads", "Alias of balsa_group_is_leader.", GroupState::leads),
+            gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isWell),
+            gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isWell),
             info("slots", "slots").text(GroupTable::slots),
             info("role", "role").text(group -> group.raft().role()),
             info("term", "term").number(group -> group.raft().term()).gauge("balsa_group_term", "The Raft term."),

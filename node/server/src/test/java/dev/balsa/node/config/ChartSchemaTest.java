@@ -2,13 +2,13 @@ package dev.balsa.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The Helm chart's schema of values knows every directive that there is, and what it takes. */
@@ -24,7 +24,8 @@ class ChartSchemaTest {
         int to = schema.indexOf(END);
         String made = "      \"properties\": {\n" + Directives.all().stream()
                 .filter(directive -> !(directive.kind() instanceof Kind.Only))
-                .map(directive -> "        \"" + directive.name() + "\": " + type(directive.kind()))
+                .flatMap(directive -> Stream.of(directive.name(), directive.releasedName()).distinct()
+                        .map(name -> "        \"" + name + "\": " + type(directive.kind())))
                 .collect(Collectors.joining(",\n"));
         if (Boolean.getBoolean("balsa.write-schema")) {
             Files.writeString(SCHEMA, schema.substring(0, from) + made + schema.substring(to));

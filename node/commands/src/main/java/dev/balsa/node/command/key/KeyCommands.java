@@ -39,14 +39,14 @@ public final class KeyCommands {
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys and their nested items",
-                            "Removes keys. Atomic across groups with several-groups atomic."),
+                            "Removes keys. Atomic across groups with cross-group-atomicity atomic."),
             write("unlink", -2, KeyCommands::unlink, FAST).of("generic").eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("4.0.0", "O(1) a key, freeing is done later",
                             "Removes keys and frees their memory later."
-                                    + " Atomic across groups with several-groups atomic."),
+                                    + " Atomic across groups with cross-group-atomicity atomic."),
             read("exists", -2, KeyCommands::exists, FAST).of("generic").keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")

@@ -33,7 +33,7 @@ public final class TransactionCommands {
                     .doc("1.2.0", "O(1)", "Begins a transaction: commands are queued until EXEC."),
             elsewhere("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).group("transactions").acl("transaction")
                     .doc("1.2.0", "that of the commands", "Runs the commands queued since MULTI as one."
-                            + " Values of keys of several groups must fit in loan-max-bytes."),
+                            + " Values of keys of several groups must fit in cross-group-max-bytes."),
             elsewhere("discard", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
                     .acl("transaction")
                     .doc("2.0.0", "O(N), N = commands queued", "Forgets the commands queued since MULTI."),

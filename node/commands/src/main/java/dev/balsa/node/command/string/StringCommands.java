@@ -102,13 +102,13 @@ public final class StringCommands {
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys",
                             "Replies with the string values of several keys."
-                                    + " Atomic across groups with several-groups atomic."),
+                                    + " Atomic across groups with cross-group-atomicity atomic."),
             write("mset", -3, StringCommands::mset, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW UPDATE", 1, -1, 2)
                     .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                     .syntax("key_value=(key value)...")
                     .doc("1.0.1", "O(N), N = keys",
-                            "Sets the string values of several keys. Atomic across groups up to loan-max-bytes."),
+                            "Sets the string values of several keys. Atomic across groups up to cross-group-max-bytes."),
             write("msetnx", -3, StringCommands::msetNx, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW INSERT", 1, -1, 2)
                     .syntax("key_value=(key value)...")

@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cluster",
         description = "For those who look after a cluster.",
-        subcommands = {MayStopCommand.class, DrainCommand.class, LeadCommand.class, RemoveNodeCommand.class,
+        subcommands = {OkToStopCommand.class, DrainCommand.class, LeadCommand.class, RemoveNodeCommand.class,
                 ReplaceCommand.class, ReplicasCommand.class, BalanceCommand.class, GroupsCommand.class,
-                LevelCommand.class})
+                FinalizeUpgradeCommand.class})
 public final class ClusterCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about it? For example: balsa cluster may-stop 2");
+        throw new ParameterException(spec.commandLine(), "what about it? For example: balsa cluster ok-to-stop 2");
     }
 
     @Command(

@@ -25,18 +25,18 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Group 0 stays on all nodes. What needs all keys on one node (backups, feeds, SAVE, a redis-server that",
-            "follows) needs one with every group: --whole. 'balsa cluster replicas all' ends it.",
+            "follows) needs one with every group: --full-replica. 'balsa cluster replicas all' ends it.",
             "",
             "Examples:",
             "  balsa cluster replicas 3 --dry-run",
-            "  balsa cluster replicas 3 --whole db5 --wait 600 --addr db1:6379"
+            "  balsa cluster replicas 3 --full-replica db5 --wait 600 --addr db1:6379"
         })
 final class ReplicasCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "N", description = "1, 3, 5 …, or 'all'.")
     @SuppressWarnings("NullAway.Init")
     private String count;
 
-    @Option(names = "--whole", paramLabel = "NODE", description = "Has every group whatever the number.")
+    @Option(names = {"--full-replica", "--whole"}, paramLabel = "NODE", description = "Has every group whatever the number.")
     private @Nullable String whole;
 
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until it is so.")

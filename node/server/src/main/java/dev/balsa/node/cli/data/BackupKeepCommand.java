@@ -30,7 +30,7 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private Duration every;
 
-    @Option(names = "--for", paramLabel = "TIME", converter = Length.class,
+    @Option(names = {"--retention", "--for"}, paramLabel = "TIME", converter = Length.class,
             description = "How long moments are kept, as 7d (default: for ever).")
     private @Nullable Duration keep;
 

@@ -26,7 +26,7 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private BackupOrigin origin;
 
-    @Option(names = "--keep", paramLabel = "TIME", converter = Length.class,
+    @Option(names = {"--retention", "--keep"}, paramLabel = "TIME", converter = Length.class,
             description = "Then deletes what is not needed for any moment since then: 7d, 12h.")
     private @Nullable Duration keep;
 

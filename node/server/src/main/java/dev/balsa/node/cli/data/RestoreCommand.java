@@ -88,7 +88,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @Option(names = "--replace", description = "Keys that the cluster has are overwritten.")
     private boolean replace;
 
-    @Option(names = "--keep-deadlines",
+    @Option(names = {"--keep-ttl", "--keep-deadlines"},
             description = "Keys die when they would have died, not as much later as they are brought back.")
     private boolean keepDeadlines;
 

@@ -79,7 +79,7 @@ public final class ReplicaCount {
                     || !List.of("", "0").contains(settings.text("feed-max-bytes"));
             if (copies && !next.isAll() && next.whole().isEmpty()) {
                 throw new UserError(node + " has 'backup-to' or 'feed-max-bytes' set, and these need a node with every"
-                        + " group. Say which one: balsa cluster replicas " + next.replicas() + " --whole NODE");
+                        + " group. Say which one: balsa cluster replicas " + next.replicas() + " --full-replica NODE");
             }
         }
         ClusterSpec now = metadata.spec();

@@ -12,9 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster may-stop}: whether a node can be stopped now without an outage. */
+/** {@code balsa cluster ok-to-stop}: whether a node can be stopped now without an outage. */
 @Command(
-        name = "may-stop",
+        name = "ok-to-stop",
+        aliases = "may-stop",
         sortOptions = false,
         description = "Says whether a node may be stopped now: every group must keep a majority that is up to date. "
                 + "Who hears yes has a minute for it, in which no other node may, unless this one is back before.",
@@ -23,11 +24,11 @@ import picocli.CommandLine.Parameters;
             "Exit status: 0 and 'yes', or 1 and 'no: ' with the reason.",
             "",
             "Examples:",
-            "  balsa cluster may-stop 2                            as 'balsa status' numbers the nodes",
-            "  balsa cluster may-stop balsa-1.balsa --addr balsa:6379",
-            "  balsa cluster may-stop db2 --wait 300 && systemctl restart balsa"
+            "  balsa cluster ok-to-stop 2                            as 'balsa status' numbers the nodes",
+            "  balsa cluster ok-to-stop balsa-1.balsa --addr balsa:6379",
+            "  balsa cluster ok-to-stop db2 --wait 300 && systemctl restart balsa"
         })
-final class MayStopCommand extends Subcommand implements Callable<Integer> {
+final class OkToStopCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Its number in 'balsa status', its host, host:port, or id.")
     @SuppressWarnings("NullAway.Init")
     private String node;

@@ -1,0 +1,66 @@
+package dev.balsa.node.cli.cluster;
+
+import dev.balsa.node.bootstrap.ClusterVersion;
+import dev.balsa.node.cli.parts.Subcommand;
+import dev.balsa.node.cli.remote.AnyNode;
+import dev.balsa.node.client.ClusterReport;
+import dev.balsa.node.client.ClusterVersions;
+import dev.balsa.node.client.ConnectOptions;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa cluster finalize-upgrade}: raises the cluster version, which ends the possibility of a rollback. */
+@Command(
+        name = "finalize-upgrade",
+        aliases = "level",
+        sortOptions = false,
+        description = "Finalizes a rolling upgrade by raising the cluster version. Until then, nodes can be rolled back"
+                + " and new features are disabled.",
+        footer = {
+            "",
+            "This cannot be undone: the previous release cannot read the data afterwards. All nodes must be up and",
+            "upgraded. A new cluster starts at the newest version, " + ClusterVersion.NEWEST + ".",
+            "",
+            "Examples:",
+            "  balsa cluster finalize-upgrade --dry-run",
+            "  balsa cluster finalize-upgrade --addr db1:6379"
+        })
+final class FinalizeUpgradeCommand extends Subcommand implements Callable<Integer> {
+    @Parameters(arity = "0..1", paramLabel = "VERSION",
+            description = "Cluster version to raise to (default: the newest). The alias 'level' requires it.")
+    private @Nullable Integer version;
+
+    @Option(names = "--dry-run", description = "Check the preconditions and change nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init")
+    private AnyNode cluster;
+
+    @Override
+    public Integer call() throws IOException {
+        // 'cluster level' alone reads like a query, and must not start an irreversible change.
+        if (version == null && !spec.root().commandLine().getParseResult().expandedArgs().contains(spec.name())) {
+            throw new ParameterException(spec.commandLine(), "Missing required parameter: 'VERSION'");
+        }
+        int target = version == null ? ClusterVersion.NEWEST : version;
+        ConnectOptions access = cluster.access();
+        ClusterReport report = cluster.report(access);
+        ClusterVersions.requirePossible(report, target);
+        if (ClusterVersions.below(report, target).isEmpty()) {
+            say("nothing to do: all nodes are at cluster version " + target + " or above");
+        } else if (dryRun) {
+            say("all nodes support cluster version " + target + "; a rollback will be impossible afterwards");
+        } else {
+            ClusterVersions.raise(report, target, access);
+            say("all nodes are at cluster version " + target + "; a rollback is no longer possible");
+        }
+        return 0;
+    }
+}
