@@ -13,19 +13,19 @@ import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Renders the chart with the real Helm, once for each file of values: those of {@code good} must pass lint and
- * Kubernetes' own models, which know no other fields than there are, and be the same when they are installed again;
- * those of {@code bad} must be refused with the words of their first line, over an installation with the default values
- * if the second line says so.
+ * Renders the chart with the real Helm, once for each values file. Files in {@code good} must pass lint and Kubernetes'
+ * own models, which reject unknown fields, and must render identically when installed again. Files in {@code bad} must
+ * be rejected with the message in their first line; if their second line requests it, they are applied over an
+ * installation with the default values.
  *
- * <p>{@code ChartCheck CHART CASES} checks all. {@code ChartCheck CHART VALUES OUT [BEFORE]} renders one into a file,
- * as an upgrade from the values {@code BEFORE} if they are given.
+ * <p>{@code ChartCheck CHART CASES} checks all cases. {@code ChartCheck CHART VALUES OUT [BEFORE]} renders one into a
+ * file, as an upgrade from the values {@code BEFORE} if they are given.
  */
 public final class ChartCheck {
     private static final String NAMESPACE = "shop";
     private static final String MODELS = "io.kubernetes.client.openapi.models.";
 
-    /** Objects of other makers, whose schemas Kubernetes does not have. */
+    /** Third-party APIs, whose schemas Kubernetes does not include. */
     private static final List<String> OTHERS = List.of("cert-manager.io/v1", "monitoring.coreos.com/v1");
 
     private final Path chart;
@@ -52,7 +52,7 @@ public final class ChartCheck {
         System.exit(check.faults.isEmpty() ? 0 : 1);
     }
 
-    /** A copy of the chart whose hooks are objects like others: this Helm leaves hooks out of what it renders. */
+    /** Returns a copy of the chart with hooks turned into ordinary objects, because this Helm does not render hooks. */
     private static Path withPlainHooks(Path chart) throws IOException {
         Path copy = Files.createTempDirectory("balsa-chart");
         copy.toFile().deleteOnExit();
@@ -121,7 +121,7 @@ public final class ChartCheck {
         }
     }
 
-    /** Kubernetes lets nobody change a size in a StatefulSet: a larger one must change the claims and nothing else. */
+    /** The volume size in a StatefulSet is immutable, so a larger size must change the claims and nothing else. */
     private void grow(Path installed, Path larger) {
         List<JsonObject> before = install(installed);
         List<JsonObject> changed = objects(render(larger));
@@ -132,7 +132,7 @@ public final class ChartCheck {
         }
     }
 
-    /** From five nodes to three, the last two are removed first, from the end. */
+    /** Shrinking from five nodes to three first removes the last two, highest ordinal first. */
     private void shrink(Path five, Path three) {
         install(five);
         String text = render(three);

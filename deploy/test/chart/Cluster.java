@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What Helm asks of a Kubernetes when a chart looks something up: which kinds there are, and one object. On loopback,
- * for this process alone.
+ * The part of the Kubernetes API that Helm uses for a chart's lookups: discovery of kinds and retrieval of one object.
+ * Listens on loopback, for this process only.
  */
 final class Cluster {
     private static final Map<String, String> KINDS = Map.of(
@@ -22,7 +22,7 @@ final class Cluster {
 
     private final Map<String, String> objects = new HashMap<>();
 
-    /** @param config where Helm looks for the address: KUBECONFIG of this process */
+    /** @param config the file from which Helm reads the address: the KUBECONFIG of this process */
     Cluster(Path config) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node that keeps backups dies, and the next one goes on with its log: no new copy, and no moment is missing. */
+/**
+ * Kills the node that runs the backups. Its successor continues the same log, without a new base backup or a gap in the
+ * recovery points.
+ */
 @Integration
 class BackupsGoOnTest {
     private static final int CLIENTS = 2;

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Ten clients move money between accounts by WATCH, MULTI and EXEC, and the leader is killed. */
+/** Ten clients transfer money between accounts with WATCH, MULTI and EXEC while the leader is killed. */
 @Nightly
 class BankTest extends ThreeNodes {
     private static final int CLIENTS = 10;
@@ -72,7 +72,7 @@ class BankTest extends ThreeNodes {
                     }
                 }
             } catch (IOException nodeIsGone) {
-                // The outcome of what was in flight is unknown: either way it was whole.
+                // The outcome of the in-flight transaction is unknown, but it was atomic either way.
                 Thread.onSpinWait();
             }
         }
@@ -104,7 +104,7 @@ class BankTest extends ThreeNodes {
         }
     }
 
-    /** The sum of all accounts as a transaction sees it; what it must be when no node can answer. */
+    /** Returns the sum of all accounts as one transaction reads it, or the expected sum if no node can answer. */
     private static long total(RespSocket socket) throws IOException {
         socket.call("MULTI");
         for (int i = 0; i < ACCOUNTS; i++) {

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A short round of everything, as {@code balsa chaos} does it, and bugs that such rounds must see. The seed chooses
- * operations and faults; how the processes go about it differs each time. Longer with {@code -Dbalsa.chaos.seconds}.
+ * A short run of all workloads and faults, as in {@code balsa chaos}, and planted bugs that such runs must detect. The
+ * seed determines the operations and faults, but not the scheduling of the processes. Use {@code -Dbalsa.chaos.seconds}
+ * for a longer run.
  */
 @Chaos
 class ChaosRoundTest {
@@ -35,7 +36,7 @@ class ChaosRoundTest {
     private static final int BUG_SECONDS = 25;
     private static final int CLOCK_SECONDS = 30;
     private static final int HOSTILE_SECONDS = 30;
-    /** They take the whole machine, and so time from the others. */
+    /** Workloads that saturate the machine and would starve the others. */
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");
 
     @TempDir(cleanup = CleanupMode.NEVER)

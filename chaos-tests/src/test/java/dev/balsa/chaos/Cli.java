@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands of the command line. Functions. */
+/** Static helpers that run CLI commands. */
 final class Cli {
     private Cli() {}
 
-    /** Runs one here and returns what it printed. */
+    /** Runs a command in this process and returns its output. */
     static String balsa(String... words) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
@@ -25,7 +25,7 @@ final class Cli {
         return said.toString();
     }
 
-    /** Has {@code balsa cluster …} succeed, asking a node that is up; returns what it printed. */
+    /** Retries {@code balsa cluster …} against a running node until it succeeds, and returns its output. */
     static String cluster(NodeProcess asked, String... words) {
         StringWriter said = new StringWriter();
         List<String> line = new ArrayList<>(List.of("cluster"));
@@ -41,9 +41,9 @@ final class Cli {
     }
 
     /**
-     * Starts one as a process, which can be killed.
+     * Starts a command as a separate process, which can be killed.
      *
-     * @param log what it prints is added there
+     * @param log the file to which its output is appended
      */
     static Process start(Path log, List<String> jvmOptions, String... words) throws IOException {
         List<String> command = JavaCommand.balsa(jvmOptions);

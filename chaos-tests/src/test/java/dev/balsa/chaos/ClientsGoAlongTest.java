@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes, groups and slots change while no node has every group, and clients that follow the cluster's map count on, as
- * do plain ones of a node that has to ask the others for everything.
+ * Changes nodes, groups and slots in a cluster where no node hosts every group. Cluster clients keep counting, as do
+ * non-cluster clients of a node that has to forward every command.
  */
 @Nightly
 class ClientsGoAlongTest {
-    /** Needs a newer redis-py than Debian's 4.3, which fails within itself when a node has gone. */
+    /** Needs a newer redis-py than Debian's 4.3, which fails internally when a node disappears. */
     private static final boolean RESTARTS = Boolean.getBoolean("balsa.restarts");
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -86,7 +86,7 @@ class ClientsGoAlongTest {
         }
     }
 
-    /** As redis-cli does it; the node leads nothing, so a group is founded for it. */
+    /** Imports slots as redis-cli does. The node leads no group, so a new group is bootstrapped for it. */
     private static void importSlots(NodeProcess node) throws IOException {
         try (RespSocket socket = node.ports().connectCluster(60_000)) {
             String task = socket.call("CLUSTER", "MIGRATION", "IMPORT", "4000", "12000");

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node's files are damaged while it is down and clients write to the others: a torn tail is cut off, anything else is
- * named and refused, and a node whose directory was moved away is a full member again without a hand.
+ * Damages a stopped node's files while clients write to the other nodes. A torn tail is truncated, any other damage is
+ * reported and prevents startup, and a node whose directory was moved away rejoins as a full member automatically.
  */
 @Chaos
 class DamageTest extends ThreeNodes {
-    /** Records of a segment begin behind its header's page. */
+    /** The records of a segment start after the header page. */
     private static final int RECORDS_START = 4096;
 
     /** The shortest record: its header and a small write. */
     private static final int RECORD_MIN_BYTES = 64;
-    /** So much of a record must be left for its remains to be seen as such; less is passed over in silence. */
+    /** The minimum remainder of a record that is reported as torn; a shorter one is ignored silently. */
     private static final int RECOGNISED_BYTES = 16;
 
     private static final long SEED = Seed.of(DamageTest.class);
@@ -57,7 +57,7 @@ class DamageTest extends ThreeNodes {
 
     @Test
     void a_torn_tail_is_cut_off_and_written_again() throws Exception {
-        // After a power failure the watermark may be old: what lies behind it may have been under way.
+        // After a power failure the watermark may be stale, and writes beyond it may have been in progress.
         Path watermark = victim.group(0).resolve("log").resolve("watermark");
         byte[] old = Files.readAllBytes(watermark);
         Until.acknowledged(writes, 500);
@@ -77,7 +77,7 @@ class DamageTest extends ThreeNodes {
         victim.kill();
         Path segment = lastSegment(victim);
         byte[] log = Files.readAllBytes(segment);
-        // Not at the end: what was not synced yet when the node was killed may be missing.
+        // Not near the end: data that was not synced when the node was killed may legitimately be missing.
         long inside = RECORDS_START + random.nextLong((contentEnd(segment) - RECORDS_START) / 2);
         flip(segment, inside);
         refusesAndNames(segment);
@@ -102,7 +102,7 @@ class DamageTest extends ThreeNodes {
         Until.acknowledged(writes, 200);
     }
 
-    /** As docs/operations.md says; the others have compacted their logs, so that it needs a snapshot. */
+    /** Follows docs/guides/recover.md. The other nodes have compacted their logs, so the node needs a snapshot. */
     private void comesBackEmpty() throws Exception {
         Files.move(victim.group(0), victim.group(0).resolveSibling("damaged"));
         save(cluster.node(1));
@@ -114,13 +114,13 @@ class DamageTest extends ThreeNodes {
         Until.acknowledged(writes, 500);
         awaitSame();
         assertThat(Files.readString(victim.log())).contains("loaded the snapshot");
-        // It counts again: with one of the others gone, the two that are left are a majority.
+        // The node votes again: with another node killed, the remaining two form a quorum.
         cluster.node(1).kill();
         Until.serves(victim);
         assertThat(writes.verify(victim.ports())).as(cluster.logs()).isEmpty();
     }
 
-    /** Ends the load, and waits until all replicas hold the same. */
+    /** Stops the load and waits until all replicas hold the same data. */
     private void awaitSame() throws IOException {
         writes.stop();
         Until.allAreSame(cluster);
@@ -143,7 +143,7 @@ class DamageTest extends ThreeNodes {
         }
     }
 
-    /** Where the zeros begin that a segment is filled up with; records are padded to eight bytes. */
+    /** Returns the offset at which the segment's zero fill starts. Records are padded to eight bytes. */
     private static long contentEnd(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);
         int end = bytes.length;

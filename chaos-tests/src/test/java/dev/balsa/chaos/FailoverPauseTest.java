@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Leaders die, stand still, are cut off and hand over under clients of a proxy that never connect again and never
- * repeat anything: each write has its one reply, and has happened once. {@code -Dbalsa.kills} sets their number.
+ * Leaders are killed, paused, partitioned and transferred while a proxy's clients neither reconnect nor retry. Each
+ * write gets one reply and is applied exactly once. {@code -Dbalsa.kills} sets the number of disturbed leaders.
  */
 @Nightly
 class FailoverPauseTest {
@@ -41,7 +41,7 @@ class FailoverPauseTest {
     private final AtomicLong replies = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
 
-    /** What one client does, once. */
+    /** One iteration of a client's workload. */
     private interface Work {
         void run(RespSocket socket, int client, long turn) throws IOException;
     }
@@ -118,7 +118,6 @@ class FailoverPauseTest {
     private void work(LocalProxy proxy, Work work, int client) {
         long turn = 0;
         try (RespSocket socket = RespSocket.connect(LocalProxy.HOST, proxy.port(), TIMEOUT_MILLIS)) {
-            // Who takes goes on until all that was pushed is there.
             while (running.get() && wrong.isEmpty()) {
                 long began = System.nanoTime();
                 work.run(socket, client, ++turn);

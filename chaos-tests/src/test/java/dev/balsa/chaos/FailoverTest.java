@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Three processes, fifty clients that remember what was acknowledged, and kill -9. */
+/** Three processes, fifty clients that record acknowledged writes, and kill -9. */
 @Chaos
 class FailoverTest extends ThreeNodes {
-    /** How often the leader is killed; {@code -Dbalsa.kills=10} for a median worth quoting. */
+    /** The number of leader kills; use {@code -Dbalsa.kills=10} for a meaningful median. */
     private static final int KILLS = Integer.getInteger("balsa.kills", 3);
 
     @Test
@@ -67,7 +67,7 @@ class FailoverTest extends ThreeNodes {
             await().atMost(TIMEOUT).until(() -> set(other, "after-pause", "new"));
             await().atMost(Duration.ofSeconds(15)).until(() -> System.nanoTime() - paused > 10_000_000_000L);
             old.resume();
-            // An error while it looks for the leader would be no wrong answer.
+            // An error is acceptable while the node is still locating the leader.
             await().atMost(TIMEOUT).until(() -> old.ports().ask("GET", "after-pause"), answer -> {
                 assertThat(answer).matches("\\$new|-.*");
                 return answer.equals("$new");

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each node has a small disk of its own, and something else fills it to the last byte while clients write. No node is
- * started again.
+ * Each node has its own small disk, which is filled completely from outside while clients write. No node is restarted.
  */
 @Chaos
 class FullDiskTest {
@@ -80,7 +79,7 @@ class FullDiskTest {
             Until.acknowledged(writes, 1_000);
             System.out.println((leading ? "leader" : "follower") + " full: 1000 more writes after "
                     + (System.nanoTime() - filled) / 1_000_000 + " ms, " + writes.errors() + " errors so far");
-            // It may be the node that was full before.
+            // This node may have been full in the previous round too, so compare counts.
             await().atMost(TIMEOUT).until(() -> count(full, "disk full") > told);
             await().atMost(TIMEOUT).untilAsserted(
                     () -> assertThat(info(full)).contains("aof_last_write_status:err").contains("problem="));
@@ -108,7 +107,7 @@ class FullDiskTest {
     void a_full_majority_with_the_leader_refuses_writes_until_there_is_space() throws Exception {
         int leader = Until.oneLeads(cluster).number();
         refusesWhileFull(List.of(cluster.node(leader), cluster.node(leader % 3 + 1)));
-        // Those that are left need a vote that is written to a full disk.
+        // The remaining nodes need a vote that has to be written to a full disk.
         NodeProcess last = Until.oneLeads(cluster);
         last.pause();
         NodeProcess other = cluster.node(last.number() % 3 + 1);
@@ -126,7 +125,7 @@ class FullDiskTest {
         await().atMost(TIMEOUT).until(() -> call(asked, "SET", "probe", "2").startsWith("-MISCONF"));
         System.out.println("majority full: " + call(asked, "SET", "probe", "2"));
         for (NodeProcess node : cluster.nodes()) {
-            // the leader may be handing over: then a node says for a moment that it knows none
+            // During a leadership transfer a node may briefly report that it knows no leader.
             await().atMost(TIMEOUT).untilAsserted(() -> assertThat(call(node, "GET", "probe")).isIn("$1", "$2"));
         }
     }
@@ -146,7 +145,7 @@ class FullDiskTest {
         assertThat(writes.verify(cluster.node(1).ports())).as(cluster.logs()).isEmpty();
     }
 
-    /** How many lines of its log say so. */
+    /** Returns the number of lines in the node's log that contain the words. */
     private static long count(NodeProcess node, String words) throws IOException {
         try (Stream<String> lines = Files.lines(node.log())) {
             return lines.filter(line -> line.contains(words)).count();

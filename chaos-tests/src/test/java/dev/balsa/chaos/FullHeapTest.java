@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More keys than the heap has room for tables: memory is full, as at {@code maxmemory}, and the node lives. */
+/** Writes more keys than the heap can hold tables for. The node survives and behaves as at {@code maxmemory}. */
 @Nightly
 class FullHeapTest {
     private static final int AT_ONCE = 1_000;
-    /** Their tables would be larger than the heap. */
+    /** The tables for this many keys would exceed the heap. */
     private static final int KEYS_MAX = 8_000_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -67,7 +67,7 @@ class FullHeapTest {
         return client.call(words);
     }
 
-    /** Those of one command are in one slot. */
+    /** The keys of one command share a slot. */
     private static String key(int number) {
         return "{" + number / AT_ONCE + "}" + number % AT_ONCE;
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster goes from one group to three and back to two, and nodes die meanwhile: while clients write. */
+/** Reshards a cluster from one group to three and back to two while nodes are killed and clients write. */
 @Nightly
 class GroupsComeAndGoTest {
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -32,7 +32,7 @@ class GroupsComeAndGoTest {
                     .contains("a cluster has 1 to 1024 groups, not 0");
             for (int count : new int[] {3, 2}) {
                 groups(cluster, count, 0);
-                // Whoever leads the first group was about to do it.
+                // The leader of the metadata group was about to carry out the change.
                 NodeProcess leader = Until.oneLeads(cluster);
                 leader.kill();
                 Until.acknowledged(writes, 200);
@@ -40,7 +40,7 @@ class GroupsComeAndGoTest {
                 Until.allServe(cluster);
                 groups(cluster, count, 60);
             }
-            // Each node knows its groups by itself; its configuration still says one.
+            // Each node has persisted its groups; its configuration still specifies one.
             for (NodeProcess node : cluster.nodes()) {
                 node.kill();
                 node.start();
@@ -56,7 +56,7 @@ class GroupsComeAndGoTest {
         }
     }
 
-    /** @param timeout 0: it is wished, and goes on by itself */
+    /** @param timeout 0 sets the desired state and returns without waiting */
     private static void groups(TestCluster cluster, int count, int timeout) {
         Cli.cluster(cluster.node(1), "groups", Integer.toString(count), "--wait", Integer.toString(timeout));
     }

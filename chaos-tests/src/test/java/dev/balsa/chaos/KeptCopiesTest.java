@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A stock redis-server follows three groups, and backups are kept, while every command runs, money moves between the
- * groups, and leaders and the keeper of backups are killed. {@code -Dbalsa.copies.seconds=3600} is an hour of it.
+ * A stock redis-server replicates three groups and backups are taken, while all commands run, money moves between the
+ * groups, and leaders and the backup node are killed. {@code -Dbalsa.copies.seconds=3600} runs it for an hour.
  */
 @Nightly
 class KeptCopiesTest {
@@ -45,7 +45,7 @@ class KeptCopiesTest {
             TimeUnit.MILLISECONDS.toNanos(Integer.getInteger("balsa.copies.pause.millis", 10));
     private static final int CLIENTS = 4;
     private static final int TIMEOUT_MILLIS = 10_000;
-    /** Redis 7.0 knows no deadlines of fields. */
+    /** Redis 7.0 does not support hash field expiry. */
     private static final Set<String> NEWER =
             Set.of("HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT", "HGETEX", "HSETEX");
     private static final Pattern MOMENT = Pattern.compile("as of (\\S+)");
@@ -113,7 +113,7 @@ class KeptCopiesTest {
         }
     }
 
-    // -- what runs meanwhile --------------------------------------------------------------------------------------
+    // -- background load ------------------------------------------------------------------------------------------
 
     private void write(TestCluster cluster, Random random) {
         RandomCommands any = new RandomCommands(random, NEWER);
@@ -143,7 +143,7 @@ class KeptCopiesTest {
                 node.host() + ":" + node.plain(), "--every", "10m", "--spool", directory.toString());
     }
 
-    /** Before its first copy a keeper knows no moment, and it begins when the machine has time for it. */
+    /** A backup node has no recovery point before its first base backup, which may start late on a busy machine. */
     private static void awaitCopy(String place, Instant since) {
         await().atMost(TIMEOUT).until(() -> BACKUP.matcher(Cli.balsa("backup", "list", place)).results()
                 .anyMatch(backup -> Instant.parse(backup.group(1)).isAfter(since)));
@@ -153,7 +153,7 @@ class KeptCopiesTest {
         if (NODES == 1) {
             return;
         }
-        // Not the one that is followed: its followers begin anew elsewhere.
+        // Spare the node that the Redis replica is attached to: its replicas would have to resynchronize elsewhere.
         NodeProcess killed = cluster.node(Math.max(2, Until.oneLeads(cluster).number()));
         killed.kill();
         killed.start();
@@ -165,9 +165,12 @@ class KeptCopiesTest {
         await().atMost(seconds + 60, TimeUnit.SECONDS).until(() -> System.nanoTime() > end);
     }
 
-    // -- what must hold -------------------------------------------------------------------------------------------
+    // -- invariants -----------------------------------------------------------------------------------------------
 
-    /** What a new backup has is what the follower has, as soon as it is there and nothing dies between the two. */
+    /**
+     * Asserts that a new backup matches the Redis replica, once the replica has caught up and no key expires in
+     * between.
+     */
     private void assertSame(NodeProcess.Ports node, RedisServer follower) {
         Path loaded = directory.resolve("loaded");
         String place = directory.resolve("last").toString();
@@ -189,7 +192,10 @@ class KeptCopiesTest {
         }, digest -> !digest.startsWith("-"));
     }
 
-    /** Puts a moment into the dump of a redis-server; where the keeper was away it is the one before. */
+    /**
+     * Restores a recovery point to a redis-server dump file. If the backup node was down then, uses the preceding
+     * point.
+     */
     private String restore(String place, Instant at) throws IOException {
         String said = restore(place, at.toString());
         Matcher other = OTHER_MOMENT.matcher(said);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When leaders stand still, die and hand over, only connections whose own write has an unknown outcome may close. */
+/** When leaders are paused, killed or transferred, only connections with a write of unknown outcome may be closed. */
 @Chaos
 class LeaderChangeTest {
     private static final int READERS = 6;
@@ -35,7 +35,7 @@ class LeaderChangeTest {
 
     @Test
     void readers_and_idle_clients_of_other_nodes_keep_their_connections() throws Exception {
-        // Leaders move when this test says so, and the longest election on a busy machine is waited for.
+        // Only the test moves leaders, and the route timeout covers the longest election on a busy machine.
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0",
                 "route-timeout-millis 20000")) {
             cluster.startAll();
@@ -55,7 +55,7 @@ class LeaderChangeTest {
                 awaitReads(200);
                 leader.resume();
                 awaitReads(200);
-                // Whoever leads now dies, unless it is the one that the clients are connected to: that one hands over first.
+                // Kill the current leader. If the clients are connected to it, transfer its leadership first.
                 int victim = await().atMost(TIMEOUT).until(() -> {
                     int leads = leader(cluster, here.number());
                     if (leads == here.number()) {

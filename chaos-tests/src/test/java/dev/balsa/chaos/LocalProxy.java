@@ -17,7 +17,7 @@ public final class LocalProxy implements AutoCloseable {
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final Proxy proxy;
 
-    /** @param options of the command line, {@code --name value} */
+    /** @param options command-line options, as {@code --name value} */
     public LocalProxy(NodeProcess seed, String... options) throws IOException {
         List<String> all = new ArrayList<>(
                 List.of("--seeds", seed.ports().clusterAddress(), "--bind", HOST, "--port", "0"));

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Values that no message between nodes could hold at once: by every way, through restarts in the middle, and none
- * beyond what memory allows.
+ * Values too large for a single message between nodes: written through every port and across restarts, and rejected
+ * when they exceed the memory limit.
  */
 @Nightly
 class LongValuesTest {
@@ -43,20 +43,20 @@ class LongValuesTest {
 
     @Test
     void long_values_arrive_by_every_port_and_through_restarts() throws Exception {
-        // No leader is to lose its office because this machine is busy.
+        // A busy machine must not cause a leader change.
         try (TestCluster cluster = TestCluster.create(
                 directory, 3, 1, "route-timeout-millis 30000", "election-timeout-millis 3000")) {
-            // As much heap as a node has by default.
+            // The default heap size of a node.
             cluster.nodes().forEach(node -> node.jvmOptions(List.of("-Xmx1g")));
             cluster.startAll();
             Until.allServe(cluster);
-            // Another node may lead at any time, and parts are sent when all members were heard of.
+            // The leader may change at any time, and parts are sent only after all members have responded.
             eventually(() -> set(Until.oneLeads(cluster).ports().connectCluster(TIMEOUT_MILLIS), "cluster", 8));
             eventually(() -> set(Until.oneLeads(cluster).ports().connect(TIMEOUT_MILLIS), "plain", 70));
             eventually(() -> set(follower(cluster).ports().connect(TIMEOUT_MILLIS), "forwarded", 64));
             refused(Until.oneLeads(cluster));
 
-            // A follower dies while parts arrive, and those that stay write a snapshot.
+            // A follower is killed while parts arrive, and the remaining nodes write a snapshot.
             int leader = Until.oneLeads(cluster).number();
             int follower = leader % 3 + 1;
             CompletableFuture<String> written = written(cluster, leader, "restarted");
@@ -65,8 +65,8 @@ class LongValuesTest {
             cluster.node(follower).start();
             assertThat(written.get(1, TimeUnit.MINUTES)).isEqualTo("+OK");
 
-            // The leader dies: what it had not finished is written by the next one, or its client knows that nobody
-            // can tell.
+            // The leader is killed. Either the next leader completes the write, or the client's connection is closed
+            // because the outcome is unknown.
             Until.allServe(cluster);
             int now = Until.oneLeads(cluster).number();
             CompletableFuture<String> again = written(cluster, now % 3 + 1, "led anew");
@@ -134,7 +134,7 @@ class LongValuesTest {
         }
     }
 
-    /** Returns when its first parts have been applied. */
+    /** Starts a write and returns once its first parts have been applied. */
     private static CompletableFuture<String> written(TestCluster cluster, int node, String key) {
         long before = await().atMost(TIMEOUT)
                 .until(() -> TestCluster.applied(cluster.node(node)), applied -> !applied.isEmpty()).getFirst();
@@ -150,7 +150,10 @@ class LongValuesTest {
         return reply;
     }
 
-    /** At its announcement, and so that a client which sends it all the same can read why. */
+    /**
+     * Asserts that an oversized value is rejected at its length header, and that a client that sends it anyway can read
+     * the error.
+     */
     private static void refused(NodeProcess node) throws IOException {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -14,13 +14,13 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** redis-cli adds a server to a cluster, and a node dies meanwhile: while clients write. */
+/** redis-cli adds a server to a cluster while a node is killed and clients write. */
 @Integration
 class MeetTest extends ThreeNodes {
     @Test
     void an_empty_server_joins_when_redis_cli_says_so_and_one_with_data_does_not() throws Exception {
         Prerequisites.program("redis-cli");
-        // As any node of it, but nobody has told it of the others.
+        // Addressed like any node of the cluster, but started without knowledge of the others.
         NodeProcess.Ports own = cluster.addNode(cluster.node(1)).ports();
         Process server = Cli.start(directory.resolve("server.log"), List.of(), "server", "--bind", own.host(),
                 "--port", "" + own.plain(), "--cluster-port", "" + own.cluster(), "--raft-port", "" + own.raft(),

@@ -27,15 +27,15 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A redis-server under writes moves into three groups while the tool, the leader and the link are killed in turn.
- * {@code -Dbalsa.move.keys=5000000 -Dbalsa.move.rate=5000} is a large one.
+ * Migrates a redis-server under write load into three groups while the tool, the leader and the link are killed in
+ * turn. Use {@code -Dbalsa.move.keys=5000000 -Dbalsa.move.rate=5000} for a large run.
  */
 @Nightly
 class MovedOverTest {
     private static final int KEYS = Integer.getInteger("balsa.move.keys", 20_000);
     private static final int NODES = Integer.getInteger("balsa.move.nodes", 3);
     private static final int RATE = Integer.getInteger("balsa.move.rate", 500);
-    /** Of the tool, which holds neither the copy nor the changes. */
+    /** The heap of the migration tool, which holds neither the snapshot nor the changes in memory. */
     private static final String HEAP = "-Xmx" + System.getProperty("balsa.move.heap", "64m");
     private static final Duration LONG = TIMEOUT.plusSeconds(KEYS / 2_000);
     private static final int MANY = 500_000;
@@ -44,7 +44,7 @@ class MovedOverTest {
     private static final int SESSIONS = 200;
     private static final int FILLED_AT_ONCE = 20_000;
 
-    /** Small keys of all types, from ARGV[1] to ARGV[2]; some die one day. */
+    /** Creates small keys of all types, numbered from ARGV[1] to ARGV[2]; some have a TTL. */
     private static final String FILL = """
             for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
               local t, k = i % 8, ''
@@ -156,7 +156,7 @@ class MovedOverTest {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / TURNS_EACH_SECOND - (System.nanoTime() - since));
             }
         } catch (IOException e) {
-            // The source takes no more writes, or is gone.
+            // The source rejects writes or has stopped.
             stop = true;
         }
     }
@@ -178,7 +178,7 @@ class MovedOverTest {
         };
     }
 
-    // -- the way --------------------------------------------------------------------------------------------------
+    // -- the migration --------------------------------------------------------------------------------------------
 
     private void begin(String... way) throws IOException {
         tool = Cli.start(directory.resolve("migrate.log"), List.of("-Xms16m", HEAP), "migrate", way[0], way[1], way[2],
@@ -190,7 +190,7 @@ class MovedOverTest {
                 () -> assertThat(Files.readString(directory.resolve("migrate.log"))).contains(text));
     }
 
-    /** What is written at the source now has come to the cluster. */
+    /** Writes a marker to the source and waits until it reaches the cluster. */
     private void awaitMark(RedisServer redis, TestCluster cluster, int number) throws IOException {
         assertThat(ask(redis, "SET", "mark", "" + number)).isEqualTo("+OK");
         await().atMost(LONG).ignoreExceptions()

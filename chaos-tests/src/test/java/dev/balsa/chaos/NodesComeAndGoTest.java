@@ -12,7 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-/** A node dies, another one takes its place, and then one that leads is taken out: while clients write. */
+/** Replaces a failed node and then removes a leader, while clients write. */
 @Integration
 class NodesComeAndGoTest extends ThreeNodes {
     @Test
@@ -26,7 +26,7 @@ class NodesComeAndGoTest extends ThreeNodes {
             next.start();
             Until.serves(next);
             remove(dead, next);
-            // Without a majority among the three that are left nobody could write when one of them goes.
+            // Writes can survive the next removal only if the three remaining nodes form the quorum.
             NodeProcess leader = Until.oneLeads(cluster);
             Until.acknowledged(writes, 500);
             NodeProcess another = cluster.addNode(next);

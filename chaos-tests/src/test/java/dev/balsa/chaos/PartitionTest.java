@@ -21,10 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three nodes in network namespaces of their own, and a leader that is cut off from the others but not from its
- * clients.
- */
+/** Three nodes in separate network namespaces. The leader is partitioned from its peers but not from its clients. */
 @Chaos
 class PartitionTest {
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -67,7 +64,7 @@ class PartitionTest {
             System.out.println("milliseconds from the cut to a write on the other side: "
                     + (System.nanoTime() - cut) / 1_000_000);
 
-            // Each waits for a leader until it is refused.
+            // Each request waits for a leader until it is rejected.
             CompletableFuture<String> read = CompletableFuture.supplyAsync(() -> answer(old, "GET", "k"));
             assertThat(answer(old, "SET", "k", "lost")).as("a write at the old leader").isNotEqualTo("+OK");
             assertThat(read.join()).as("a read at the old leader").doesNotContain("before");
@@ -81,7 +78,8 @@ class PartitionTest {
     }
 
     private static String answer(NodeProcess node, String... command) {
-        // Longer than resume-writes-millis: a write that nobody waits for could still be done after the healing.
+        // Longer than write-recovery-timeout-millis: an abandoned write could still be applied after the partition
+        // heals.
         try (RespSocket socket = node.ports().connect(20_000)) {
             return socket.call(command);
         } catch (SocketTimeoutException silent) {

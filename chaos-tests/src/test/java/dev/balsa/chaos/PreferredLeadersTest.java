@@ -9,7 +9,7 @@ import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.testkit.Nightly;
 import org.junit.jupiter.api.Test;
 
-/** An operator says who leads, who does not, and who takes whose place, and leaders die: while clients write. */
+/** An operator sets preferred leaders, drains nodes and replaces one, while leaders are killed and clients write. */
 @Nightly
 class PreferredLeadersTest extends ThreeNodes {
     @Test
@@ -23,7 +23,7 @@ class PreferredLeadersTest extends ThreeNodes {
             cluster.node(2).start();
             awaitLeader(2);
             assertThat(Cli.cluster(cluster.node(1), "lead", "0", name(2))).contains("already");
-            // What it does not lead it cannot hold up, whoever dies.
+            // A drained node leads no group, so it cannot block one, whichever node fails.
             Cli.cluster(cluster.node(1), "drain", name(2), "--wait", "60");
             assertThat(Cli.balsa("cluster", "lead", "0", name(2), "--addr", name(1))).contains("--undo");
             Cli.cluster(cluster.node(1), "drain", name(3));

@@ -30,24 +30,26 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many idle subscribers at two of three nodes, and a publisher at the first: each message reaches each subscriber of
- * its channel once, and the third node, where nobody has subscribed, is not woken for it. In CI with few. With
- * {@code -Dbalsa.subscribers=10000 -Dbalsa.seconds=15 -Dbalsa.warmup.seconds=10 -Dbalsa.worst.millis=50} as many as
- * one machine takes (files open at once: 10,100 in this process, 5,200 in a node), at 100,000 messages a second to
- * subscribers: 8 µs of CPU each in the nodes and 3 to 5 in the reading thread, so 1.2 of two cores. There the worst
- * came after 47.5 and 131 ms beside other work, and queues form when that takes more than the rest.
- * {@code -Dbalsa.io.transport=io_uring} for the nodes' sockets.
- * With {@code -Dbalsa.redis.port=<port>} the same is asked of
- * a redis-server there, to see what the machine and this test's one reading thread take.
+ * Many idle subscribers on two of three nodes, and a publisher on the first. Each message reaches each subscriber of
+ * its channel once, and does not wake the third node, which has no subscribers.
+ *
+ * <p>CI uses few subscribers. {@code -Dbalsa.subscribers=10000 -Dbalsa.seconds=15 -Dbalsa.warmup.seconds=10
+ * -Dbalsa.worst.millis=50} uses as many as one machine supports (open files: 10,100 in this process, 5,200 per node).
+ * That is 100,000 deliveries per second, each costing 8 µs of CPU in the nodes and 3 to 5 µs in the reader thread, or
+ * 1.2 of two cores. With other work on the machine the worst latencies were 47.5 and 131 ms; queues build up when that
+ * work needs more than the remaining CPU.
+ *
+ * <p>{@code -Dbalsa.io.transport=io_uring} selects the transport of the nodes. {@code -Dbalsa.redis.port=<port>} runs
+ * the same load against a redis-server on that port, as a baseline for the machine and the test's single reader thread.
  */
 @Integration
 class PublishFanoutTest {
     private static final int SUBSCRIBERS = Integer.getInteger("balsa.subscribers", 1_000);
     private static final int SECONDS = Integer.getInteger("balsa.seconds", 3);
-    /** The JVMs are cold in the first seconds: those count for nothing. */
+    /** The first seconds are not measured, because the JVMs are cold. */
     private static final int WARM_UP_SECONDS = Integer.getInteger("balsa.warmup.seconds", 2);
     private static final int REDIS_PORT = Integer.getInteger("balsa.redis.port", 0);
-    /** Asked for on a machine that does nothing else. */
+    /** The latency limit; set it only on an otherwise idle machine. */
     private static final int WORST_MILLIS = Integer.getInteger("balsa.worst.millis", Integer.MAX_VALUE);
     private static final String TRANSPORT = "io-transport " + System.getProperty("balsa.io.transport", "auto");
     private static final int CHANNELS = 100;
@@ -67,7 +69,7 @@ class PublishFanoutTest {
     private volatile long measuredFrom = Long.MAX_VALUE;
 
     private static final class Subscriber {
-        /** The beginning of a message whose rest has not come. */
+        /** The start of a partially received message. */
         final byte[] part = new byte[MESSAGE_BYTES];
         int partBytes;
         int confirmation = CONFIRMATION_BYTES;
@@ -92,7 +94,7 @@ class PublishFanoutTest {
             before = wakeUps(third);
             start = System.nanoTime();
             Thread publisher = Thread.ofPlatform().daemon().start(() -> publish(address(cluster.node(1))));
-            // A slow machine publishes later, each message still to all.
+            // A slow machine publishes later, but each message must still reach all subscribers.
             long until = System.nanoTime() + Duration.ofSeconds(WARM_UP_SECONDS + SECONDS).plus(TIMEOUT).toNanos();
             while (measuredFrom == Long.MAX_VALUE && System.nanoTime() < until) {
                 read(selector);
@@ -117,7 +119,7 @@ class PublishFanoutTest {
             assertThat(received).isEqualTo(nanos.length);
             assertThat(millis(received - 1)).isLessThan(WORST_MILLIS);
             assertThat(receivedCold).isEqualTo(PER_SECOND * WARM_UP_SECONDS * (SUBSCRIBERS / CHANNELS));
-            // One for each message would be twice as many more.
+            // The limit is half of what one wake-up per message would add.
             assertThat(woken - idle).isLessThan((SECONDS + WARM_UP_SECONDS) * PER_SECOND / 2);
         }
     }
@@ -233,7 +235,7 @@ class PublishFanoutTest {
         }
     }
 
-    /** How often threads that read from sockets have been woken. */
+    /** Returns the number of wake-ups of the node's I/O threads. */
     private static long wakeUps(NodeProcess node) throws IOException {
         long sum = 0;
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(node.pid()), "task"))) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people type who know Redis Cluster: redis-cli looks at it, a replica takes over, a dead node is forgotten. */
+/** Familiar Redis Cluster operations: checking with redis-cli, failing over to a replica and forgetting a dead node. */
 @Nightly
 class RedisToolsTest {
     private static final Pattern SLOTS_OF_A_MASTER = Pattern.compile("\\| (\\d+) slots \\|");
@@ -62,7 +62,7 @@ class RedisToolsTest {
         }
     }
 
-    /** Who was a replica and has been told to take over; null: nobody is one now. */
+    /** Returns the replica that accepted CLUSTER FAILOVER, or null if no node is currently a replica. */
     private static @Nullable NodeProcess failedOver(TestCluster cluster) {
         for (NodeProcess node : cluster.nodes()) {
             if (ask(node, "CLUSTER", "FAILOVER").equals("+OK")) {
@@ -80,7 +80,7 @@ class RedisToolsTest {
         }
     }
 
-    /** While leaders change, nodes may disagree for a moment. */
+    /** Nodes may disagree briefly during a leader change. */
     private static void awaitGoodCheck(NodeProcess node) {
         await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(redisCli("--cluster", "check", node.ports().clusterAddress()))

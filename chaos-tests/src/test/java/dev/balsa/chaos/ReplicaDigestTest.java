@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas that replayed, restarted or were restored from a snapshot hold the same bytes, whatever their types. */
+/** Replicas that replayed the log, restarted or installed a snapshot hold identical bytes, for all data types. */
 @Nightly
 class ReplicaDigestTest {
     private static final int CONNECTIONS_LOST_MAX = 5;
-    /** Commands that are sent together: fewer entries of the log, with more in each. */
+    /** The pipeline depth. Pipelining produces fewer, larger log entries. */
     private static final int AT_ONCE = 10;
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -37,7 +37,7 @@ class ReplicaDigestTest {
             Until.allServe(cluster);
             write(cluster.node(1), writes, 3_000);
 
-            // Node 3 misses so much that the others have compacted their logs past it: it comes back by a snapshot.
+            // The others compact their logs past node 3's position, so it has to catch up from a snapshot.
             cluster.node(3).kill();
             Until.serves(cluster.node(1));
             for (int round = 0; round < 2; round++) {
@@ -47,7 +47,7 @@ class ReplicaDigestTest {
             }
             cluster.node(3).start();
             write(cluster.node(2), writes, 2_000);
-            // It serves before that: others answer for it.
+            // The node serves before it has caught up, by forwarding to the others.
             Until.allAreSame(cluster);
             assertThat(Files.readString(cluster.node(3).log())).as("node 3 was restored").contains("loaded the snapshot");
 
@@ -75,7 +75,7 @@ class ReplicaDigestTest {
                             .doesNotStartWith("-ERR unknown command"));
                 }
             } catch (IOException broken) {
-                // By a change of leader while a write was under way: whether it happened, all replicas agree.
+                // A leader change interrupted a write. Whatever its outcome, all replicas agree on it.
                 assertThat(attempt).as("connections lost: %s", broken).isLessThan(CONNECTIONS_LOST_MAX);
             }
         }

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Not every node has every group, and one that dies is replaced by the others: while clients write through all. */
+/**
+ * Not every node hosts every group, and the replicas of a failed node are re-created on the others, while clients write
+ * through all nodes.
+ */
 @Nightly
 class ReplicasSpreadTest {
     private static final int GROUPS = 3;
@@ -35,14 +38,14 @@ class ReplicasSpreadTest {
             NodeProcess next = cluster.addNode(cluster.node(1));
             next.start();
             Until.allServe(cluster);
-            // It gets its share, and others lose theirs; the first group is everywhere.
+            // The new node takes its share of replicas from the others. The metadata group is on every node.
             await().atMost(TIMEOUT).until(() -> replicas(cluster) == 4 + 3 * (GROUPS - 1)
                     && TestCluster.applied(next).size() > 1);
             Until.allServe(cluster);
             NodeProcess dead = Until.oneLeads(cluster);
             dead.kill();
             Until.acknowledged(writes, 200);
-            // Each group has three members that live.
+            // Each group has three live members.
             await().atMost(TIMEOUT).until(() -> replicas(cluster) == 3 * GROUPS);
             dead.start();
             Until.allServe(cluster);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Slots go from group to group and back, and whoever leads the source or the target dies: while clients write. */
+/** Migrates slots between groups and back while the source or target leader is killed and clients write. */
 @Nightly
 class SlotsMoveTest {
     private static final int GROUPS = 2;
@@ -51,7 +51,7 @@ class SlotsMoveTest {
         }
     }
 
-    /** @param timeout 0: the order is given, and goes on by itself */
+    /** @param timeout 0 requests the migration and returns without waiting */
     private static void move(TestCluster cluster, int target, int timeout) {
         Cli.cluster(cluster.node(1), "move", "0-16383", "--to", Integer.toString(target),
                 "--wait", Integer.toString(timeout));
@@ -73,7 +73,7 @@ class SlotsMoveTest {
         assertThat(all.cardinality()).isEqualTo(Slots.COUNT);
     }
 
-    /** What the group says where it is led. */
+    /** Returns the reply of the group's leader to SLOTS SHOW. */
     private static String show(TestCluster cluster, String group) throws IOException {
         String shown = "";
         for (NodeProcess node : cluster.nodes()) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients that ask for gigabytes and do not read, and clients that stop in the middle of a command, cost the others
- * nothing.
+ * Clients that request gigabytes without reading them, or stall in the middle of a command, do not affect other
+ * clients.
  */
 @Integration
 class SlowReaderTest {
@@ -60,7 +60,7 @@ class SlowReaderTest {
                 await().atMost(TIMEOUT).during(Duration.ofSeconds(3))
                         .until(() -> cluster.nodes().stream().allMatch(NodeProcess::isAlive));
                 Until.acknowledged(writes, 500);
-                // One who reads gets everything, whatever the others do.
+                // A client that reads receives everything, regardless of the others.
                 readAll(cluster.node(2));
                 for (Socket socket : bad) {
                     socket.close();
@@ -72,7 +72,7 @@ class SlowReaderTest {
         }
     }
 
-    /** More replies than the process has memory for: each client waits for its turn, and nobody is cut off. */
+    /** The replies exceed the memory of the process. Each client waits for its turn, and none is disconnected. */
     @Test
     void many_clients_that_read_late_get_everything() throws Exception {
         List<Socket> readers = new ArrayList<>();

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes with three groups: each node gets one to lead, and nobody notices. */
+/** Three processes with three groups: leadership is balanced to one group per node, transparently to clients. */
 @Nightly
 class SpreadTest {
     /** A key of each group: slots 3300, 7365 and 15495. */
     private static final List<String> KEYS = List.of("b", "c", "a");
 
-    /** How often all leaders are moved to one node under load. */
+    /** The number of times that all leaders are moved to one node under load. */
     private static final int MOVES = Integer.getInteger("balsa.moves", 3);
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -66,7 +66,7 @@ class SpreadTest {
 
     @Test
     void counters_count_without_an_error_or_a_gap_while_leaders_move() throws Exception {
-        // What is tried is handing over: an election on a busy machine may close connections.
+        // Only leadership transfer is under test: an election on a busy machine may close connections.
         start("election-timeout-millis 3000", "route-timeout-millis 20000");
         AtomicBoolean enough = new AtomicBoolean();
         List<CompletableFuture<Long>> counters = new ArrayList<>();
@@ -92,7 +92,9 @@ class SpreadTest {
         }
     }
 
-    /** INCR by one client through a node's plain port: the replies must be 1, 2, 3 …, and the connection must hold. */
+    /**
+     * Sends INCR through a node's non-cluster port. The replies must be 1, 2, 3 …, and the connection must stay open.
+     */
     private static long count(NodeProcess node, String key, AtomicBoolean enough) {
         long count = 0;
         try (RespSocket socket = node.ports().connect(30_000)) {
@@ -106,7 +108,7 @@ class SpreadTest {
         return count;
     }
 
-    /** By hand, as a person would; how far it gets before the spreading begins again does not matter. */
+    /** Moves leaders manually, as an operator would. The balancer may start again before all of them have moved. */
     private void moveAllToOne(int to) {
         await().atMost(TIMEOUT).until(() -> {
             NodeProcess.Ports target = cluster.node(to).ports();
@@ -115,7 +117,7 @@ class SpreadTest {
                     handOver(from, target);
                 }
             }
-            // On a busy machine they may be spread again before anybody has seen it: then once more.
+            // On a busy machine the leaders may be rebalanced before the test observes the move; retry then.
             long until = System.nanoTime() + 5_000_000_000L;
             long led = 0;
             while (led < 2 && System.nanoTime() < until) {
@@ -129,7 +131,7 @@ class SpreadTest {
     private static void handOver(NodeProcess from, NodeProcess.Ports target) throws IOException {
         try (RespSocket socket = from.ports().connectCluster(10_000)) {
             String reply = socket.call("FAILOVER", "TO", target.host(), Integer.toString(target.cluster()));
-            // It may have lost what it led in the meantime.
+            // The node may have lost its leadership in the meantime.
             assertThat(reply).containsPattern("OK|not valid when server is a replica");
         }
     }
@@ -139,7 +141,7 @@ class SpreadTest {
     }
 
     /**
-     * The node that leads each group, in the order of their slots, as a node sees it; fewer if some are led by nobody.
+     * Returns the leader of each group in slot order, as the given node sees it. Groups without a leader are omitted.
      */
     private List<Integer> leaders(int asked) {
         List<Integer> leaders = new ArrayList<>();

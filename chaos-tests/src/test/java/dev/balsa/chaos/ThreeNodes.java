@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that begin with three nodes of one group, which serve. */
+/** Base class for tests that start with three serving nodes and one group. */
 abstract class ThreeNodes {
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code tls-cluster} and {@code tls-replication} in a cluster that runs: from no by way of optional to yes. */
+/** Changes {@code tls-cluster} and {@code tls-replication} in a running cluster from no to optional to yes. */
 @Nightly
 class TlsTurnedOnTest {
-    /** Leaders are handed over and elected in between; an outage would last until the next restart. */
+    /** Allows for leadership transfers and elections; a real outage would last until the next restart. */
     private static final long GAP_MAX_MILLIS = 15_000;
 
     @TempDir
@@ -73,7 +73,7 @@ class TlsTurnedOnTest {
         node.start();
         NodeProcess other = cluster.node(node.number() % 3 + 1);
         Until.serves(node);
-        // The next one may only go when this one counts for a majority again.
+        // The next node may stop only after this one counts toward the quorum again.
         List<Long> all = applied(other);
         await().atMost(TIMEOUT).until(() -> {
             List<Long> own = applied(node);
@@ -108,7 +108,7 @@ class TlsTurnedOnTest {
                     last = now;
                 }
             } catch (IOException outcomeUnknown) {
-                // Of a write that a leader took with it: it is sent again.
+                // The write was lost with its leader, and is retried.
             }
         }
     }
@@ -147,7 +147,7 @@ class TlsTurnedOnTest {
                     assertThat(socket.call(existsAll(written.get()))).isEqualTo(":" + written.get());
                 }
             }
-            // Who speaks no TLS to the port of Raft hears nothing but an alert.
+            // A plaintext client of the Raft port receives only a TLS alert.
             NodeProcess.Ports ports = cluster.node(1).ports();
             try (Socket socket = new Socket(ports.host(), ports.raft())) {
                 socket.setSoTimeout(10_000);

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A client of one node, or of a proxy, keeps copies of what it reads (CLIENT TRACKING), others write by way of the two
- * other nodes, and the leader is killed: a copy is never older than what was answered a moment ago, and in the end no
- * copy is old.
+ * A client of one node or of a proxy caches what it reads (CLIENT TRACKING), while other clients write through the two
+ * other nodes and the leader is killed. A cached value is stale only briefly after a write is acknowledged, and none is
+ * stale at the end.
  */
 @Nightly
 class TrackedCopiesTest {
@@ -34,8 +34,8 @@ class TrackedCopiesTest {
     private static final int INVALID_MIN = 100;
     private static final int SECONDS = Integer.getInteger("balsa.seconds", 5);
     /**
-     * How long a copy may outlive the reply of the write that makes it old; a broken link is seen at once, on a busy
-     * machine too, and one that is only silent after five seconds.
+     * The maximum time that a cached value may outlive the reply to the write that invalidates it. A broken link is
+     * detected immediately, even on a busy machine; a silent one is detected after five seconds.
      */
     private static final long OLD_MAX_MILLIS = 4_000;
 
@@ -43,7 +43,7 @@ class TrackedCopiesTest {
     Path directory;
 
     private final AtomicBoolean running = new AtomicBoolean(true);
-    /** The newest value of each key whose write was answered, and when that was. */
+    /** The latest acknowledged value of each key, and the time of the acknowledgement. */
     private final AtomicLongArray written = new AtomicLongArray(KEYS);
     private final AtomicLongArray writtenNanos = new AtomicLongArray(KEYS);
 
@@ -58,7 +58,7 @@ class TrackedCopiesTest {
     }
 
     private void keepCopies(boolean behindProxy) throws Exception {
-        // Who leads is known, and is who is killed.
+        // Disable leader balancing, so that the node that is killed is still the leader.
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
@@ -96,7 +96,7 @@ class TrackedCopiesTest {
         }
     }
 
-    /** Writes growing numbers, by way of a node that follows and of the leader itself as long as it lives. */
+    /** Writes increasing numbers through a follower and, while it is alive, through the leader. */
     private void write(NodeProcess follower, NodeProcess leader) {
         Random random = new Random(1);
         for (long number = 1; running.get();) {
@@ -105,7 +105,7 @@ class TrackedCopiesTest {
                 for (int i = 0; i < 50 && running.get(); i++) {
                     int key = random.nextInt(KEYS);
                     if (socket.call("SET", "key" + key, "" + number).equals("+OK")) {
-                        // In this order: the time that a reader finds is never that of an earlier write.
+                        // This order ensures that a reader never sees the time of an earlier write.
                         writtenNanos.set(key, System.nanoTime());
                         written.set(key, number);
                     }
@@ -122,7 +122,7 @@ class TrackedCopiesTest {
         int half = reader.half++;
         int enough = (half + 1) * INVALID_MIN / 2;
         long end = System.nanoTime() + seconds * 1_000_000_000L;
-        // Longer on a machine that is busy elsewhere.
+        // Runs longer on a busy machine.
         while (System.nanoTime() < end || reader.invalid <= enough && System.nanoTime() < end + TIMEOUT.toNanos()) {
             int key = random.nextInt(KEYS);
             reader.takePushes();
@@ -134,7 +134,7 @@ class TrackedCopiesTest {
             } else {
                 reader.fromCopies++;
                 if (copy < newest) {
-                    // At least since then: writes before this newest one may have made it old earlier.
+                    // A lower bound: an earlier write may already have made the cached value stale.
                     long old = System.nanoTime() - reader.oldSince.computeIfAbsent(key, _ -> since);
                     reader.oldestNanos[half] = Math.max(reader.oldestNanos[half], old);
                 }
@@ -142,11 +142,11 @@ class TrackedCopiesTest {
         }
     }
 
-    /** A client of RESP3 that keeps copies. */
+    /** A RESP3 client with a client-side cache. */
     private static final class Reader {
         private final RawClient client;
         private final Map<Integer, Long> copies = new HashMap<>();
-        /** Since when a copy is known to be old. */
+        /** The time since which each cached value is known to be stale. */
         private final Map<Integer, Long> oldSince = new HashMap<>();
         private final long[] oldestNanos = new long[2];
         private int half;
@@ -182,7 +182,7 @@ class TrackedCopiesTest {
             }
         }
 
-        /** The next reply, or an invalidation, which is carried out. */
+        /** Returns the next reply or invalidation message; an invalidation is also applied. */
         private RespReply next() throws IOException {
             RespReply reply = client.tree();
             if (reply instanceof RespReply.Push(List<RespReply> message)) {

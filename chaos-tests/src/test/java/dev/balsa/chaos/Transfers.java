@@ -12,18 +12,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /*
- *     {a}client:3    money  -17   out 41  amount 12        transfer 41 has left the one group
- *     {b}client:3    money   17                  in 40     and has not arrived in the other one yet
+ *     {a}client:3    money  -17   out 41  amount 12        transfer 41 has left the first account
+ *     {b}client:3    money   17                  in 40     and has not reached the second yet
  */
 
 /**
- * Clients that each move money between accounts in three groups, one transfer after the other, and remember when. With
- * what is on its way the sum is always 0. Thread-safe.
+ * Clients that each transfer money sequentially between accounts in three groups, and record the times. Including the
+ * amounts in transit, the sum is always 0. Thread-safe.
  */
 final class Transfers {
     /** One in each of three groups. */
     private static final String[] PLACES = {"{a}client:", "{b}client:", "{c}client:"};
-    /** Once only, however often it is sent. */
+    /** Idempotent: a repeated call has no effect. */
     private static final String TAKE = "if tonumber(redis.call('HGET',KEYS[1],'out') or 0) < tonumber(ARGV[1]) then "
             + "redis.call('HINCRBY',KEYS[1],'money',-ARGV[2]) "
             + "redis.call('HSET',KEYS[1],'out',ARGV[1],'amount',ARGV[2]) end return 1";
@@ -39,8 +39,8 @@ final class Transfers {
     private volatile boolean stop;
 
     /**
-     * @param target where attempt {@code i} of a client connects to
-     * @param pauseNanos between two transfers of a client
+     * @param target the node that a client connects to in attempt {@code i}
+     * @param pauseNanos the pause between two transfers of a client
      */
     Transfers(int clients, IntFunction<NodeProcess.Ports> target, long pauseNanos) {
         this.target = target;
@@ -65,7 +65,10 @@ final class Transfers {
         }
     }
 
-    /** What is wrong with the state of a moment; empty: nothing, and it has all transfers that were done by then. */
+    /**
+     * Returns the violations in a restored state. Empty if it is consistent and contains all transfers completed by the
+     * recovery point.
+     */
     List<String> verify(RespSocket restored, long momentMillis) throws IOException {
         List<String> wrong = new ArrayList<>();
         for (Client client : clients) {
@@ -77,7 +80,7 @@ final class Transfers {
     private final class Client {
         private final int number;
         private final Thread thread;
-        /** When each transfer began and was done. */
+        /** The start and end time of each transfer. */
         private long[] began = new long[1024];
         private long[] ended = new long[1024];
         private int begun;
@@ -106,7 +109,7 @@ final class Transfers {
             String amount = Integer.toString(1 + transfer * 31 % AMOUNTS);
             send(socket, TAKE, PLACES[transfer % 3], transfer, amount);
             send(socket, GIVE, PLACES[(transfer + 1) % 3], transfer, amount);
-            // A moment has all of a command over several groups, or nothing.
+            // A recovery point contains a cross-group command entirely or not at all.
             socket.call("MSET", "{a}both:" + number, "" + transfer, "{b}both:" + number, "" + transfer);
             end();
         }
@@ -119,7 +122,7 @@ final class Transfers {
             }
         }
 
-        /** The one that is under way, or a new one. */
+        /** Returns the transfer in progress, or starts a new one. */
         private synchronized int next() {
             if (begun == done) {
                 if (++begun == began.length) {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Waits for what must become true of a cluster, two minutes at most. Functions. */
+/** Static helpers that wait up to two minutes for a condition on a cluster. */
 public final class Until {
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -24,18 +24,18 @@ public final class Until {
         await().atMost(TIMEOUT).until(() -> TestCluster.serves(node));
     }
 
-    /** Until somebody leads the group of slot 0; who it is. */
+    /** Waits until the group of slot 0 has a leader, and returns that node. */
     static NodeProcess oneLeads(TestCluster cluster) {
         return cluster.node(await().atMost(TIMEOUT).until(cluster::leader, number -> number > 0));
     }
 
-    /** Until so many more writes have been acknowledged. */
+    /** Waits until {@code count} more writes have been acknowledged. */
     static void acknowledged(AcknowledgedWrites writes, long count) {
         long from = writes.acknowledged();
         await().atMost(TIMEOUT).until(() -> writes.acknowledged() >= from + count);
     }
 
-    /** Until all replicas have applied the same and hold the same. */
+    /** Waits until all replicas have applied the same entries and hold the same data. */
     static void allAreSame(TestCluster cluster) {
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             List<String> digests = new ArrayList<>();

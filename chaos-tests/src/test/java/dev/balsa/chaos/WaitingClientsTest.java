@@ -29,13 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Very many clients wait for the elements of one key while its leader is killed: what was pushed is delivered once, or
- * is still there. What was popped for a client whose connection broke while it waited may have been lost on the way,
- * one element a connection, as with Redis.
+ * Many clients block on one key while its leader is killed. Each pushed element is delivered once or is still stored.
+ * As with Redis, an element popped for a blocked client whose connection broke may be lost, at most one per connection.
  *
- * <p>What bounds the pushes are cold JVMs: three nodes compile while two cores serve. Warm, 10,000 a second are pushed
- * and taken, and what waits for the new leader is made good in the seconds after: {@code -Dbalsa.warmup.seconds=60}
- * gives them the time (it ends when a second brings what is asked), {@code -Dbalsa.pushes.min=9800} asks for the rate.
+ * <p>Cold JVMs limit the push rate: three nodes compile while two cores serve. Once warm, they push and pop 10,000
+ * elements per second, and clear the backlog of the election within the following seconds.
+ * {@code -Dbalsa.warmup.seconds=60} allows time to warm up (it ends as soon as one second reaches the target rate), and
+ * {@code -Dbalsa.pushes.min=9800} asserts the rate.
  */
 @Nightly
 class WaitingClientsTest {
@@ -43,9 +43,9 @@ class WaitingClientsTest {
     private static final int PUSHES_PER_SECOND = 10_000;
     private static final int SECONDS = 6;
     private static final int WARM_UP_SECONDS_MAX = Integer.getInteger("balsa.warmup.seconds", 2);
-    /** Asked for on a machine that does nothing else, before the kill and from it on. */
+    /** The minimum rate, both before and after the kill; set it only on an otherwise idle machine. */
     private static final int PUSHES_PER_SECOND_MIN = Integer.getInteger("balsa.pushes.min", 0);
-    /** Pushes under way at once. */
+    /** The maximum number of pushes in flight. */
     private static final int PIPELINE_MAX = 2_000;
     private static final int KILLED_AFTER = 2_000;
     private static final int PUSHED_AFTERWARDS_MIN = 1_000;
@@ -66,14 +66,14 @@ class WaitingClientsTest {
     private volatile long pushedPerSecond;
     private volatile long measuredSinceNanos;
     private volatile boolean measured;
-    /** Until then it goes on, however slow the machine is. */
+    /** The run continues until this many elements are pushed, however slow the machine is. */
     private volatile int pushedMin = Integer.MAX_VALUE;
 
     @ParameterizedTest
     @ValueSource(strings = {"list", "stream"})
     void nothing_is_lost_or_delivered_twice_when_the_leader_is_killed(String kind) throws Exception {
         boolean stream = kind.equals("stream");
-        // Who leads is known, and is who is killed.
+        // Disable leader balancing, so that the node that is killed is still the leader.
         try (TestCluster cluster = TestCluster.create(directory, 3, 1, "spread-leaders-after-millis 0")) {
             cluster.startAll();
             Until.allServe(cluster);
@@ -112,7 +112,7 @@ class WaitingClientsTest {
         }
     }
 
-    /** The JVMs are cold in the first seconds: until a second brings what is asked, or many did not. */
+    /** Warms up the JVMs until one second reaches the target rate or the warm-up time is over. */
     private void warmUp() {
         int last = pushed.size();
         for (int second = 0; second < WARM_UP_SECONDS_MAX && pushed.size() - last < PUSHES_PER_SECOND * 0.98; second++) {
@@ -140,7 +140,7 @@ class WaitingClientsTest {
                 .isGreaterThanOrEqualTo(PUSHES_PER_SECOND_MIN);
     }
 
-    /** What is still there when nobody takes any more. */
+    /** Returns the elements that remain after the consumers have stopped. */
     private Set<String> left(NodeProcess node, boolean stream, List<Thread> takers) throws Exception {
         try (Link link = new Link(node.ports())) {
             Set<String> left = new HashSet<>();
@@ -148,12 +148,12 @@ class WaitingClientsTest {
                 List<String> rest = link.call("XREADGROUP", "GROUP", "g", "end", "STREAMS", "q", ">");
                 IntStream.range(0, rest.size() - 1).filter(i -> rest.get(i).equals("v"))
                         .forEach(i -> left.add(rest.get(i + 1)));
-                // Every entry is pending, with exactly one consumer: none was given away and forgotten.
+                // Every entry is pending for exactly one consumer: none was delivered without being recorded.
                 assertThat(link.call("XPENDING", "q", "g").getFirst()).isEqualTo(link.call("XLEN", "q").getFirst());
             } else {
                 left.addAll(link.call("LRANGE", "q", "0", "-1"));
             }
-            // Those who still wait are sent home, each with an element of its own.
+            // Release each client that is still blocked with an extra element.
             for (int i = 0; takers.stream().anyMatch(Thread::isAlive); i++) {
                 link.call(stream ? new String[] {"XADD", "q", "*", "v", "end" + i} : new String[] {"RPUSH", "q", "end" + i});
             }
@@ -191,7 +191,7 @@ class WaitingClientsTest {
         }
     }
 
-    /** What is not pushed in time is pushed later, but for what is missed while nothing is measured. */
+    /** Pushes at a fixed rate. Late pushes are made up for, except those missed before the measurement starts. */
     private void push(NodeProcess.Ports to, boolean stream) {
         int next = 0;
         int base = 0;
@@ -240,11 +240,11 @@ class WaitingClientsTest {
                 room.release();
             }
         } catch (IOException broken) {
-            // Whether the others were pushed is not known.
+            // The outcome of the remaining pushes is unknown.
         }
     }
 
-    /** Commands of which many go at once, and replies as their texts in order, errors with their minus. */
+    /** A pipelining connection. Replies are returned as their strings in order; errors keep their leading minus. */
     private static final class Link implements AutoCloseable {
         private final RawClient client;
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -31,10 +31,10 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Nanoseconds per command of what every command passes through: a buffer of 64 pipelined SETs of a 16-byte key and a
- * 64-byte value is decoded, its commands looked up, written into a log entry, and read from one.
+ * Nanoseconds per command on the path that every command takes. A buffer of 64 pipelined SETs with 16-byte keys and
+ * 64-byte values is decoded, and its commands are looked up, written into a log entry and read back.
  *
- * <p>Run {@link #main} with the test class path; its arguments are a filter of names.
+ * <p>Run {@link #main} with the test class path; its arguments filter the benchmarks by name.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -60,7 +60,7 @@ public class ProtoBenchmark {
         new Runner(new OptionsBuilder().include(include).build()).run();
     }
 
-    /** Decodes, only. */
+    /** Only decodes. */
     @Benchmark
     @OperationsPerInvocation(COMMANDS)
     public int decode() {

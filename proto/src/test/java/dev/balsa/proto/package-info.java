@@ -1,4 +1,4 @@
-/** Tests of what holds for all of proto. */
+/** Tests of rules that apply to all of proto. */
 @NullMarked
 package dev.balsa.proto;
 

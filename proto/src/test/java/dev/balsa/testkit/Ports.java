@@ -12,13 +12,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Ports of 127.0.0.1 for servers that start later, stop and start again. Nobody else is given one while this process
- * lives, neither to listen nor to connect from. Thread-safe.
+ * Reserves ports of 127.0.0.1 for servers that start later or restart. While this process lives, a reserved port is not
+ * assigned to any other socket, whether listening or outgoing. Thread-safe.
  */
 public final class Ports {
-    /** Where a socket that neither listens nor connects keeps no server from its port, if both may reuse addresses. */
+    /**
+     * True where a bound socket that neither listens nor connects does not block a server, if both set SO_REUSEADDR.
+     */
     private static final boolean HELD = System.getProperty("os.name", "").equals("Linux");
-    /** Below those that the system gives to outgoing connections: {@code balsa up} takes others in their place. */
+    /** Below the ephemeral port range, in which {@code balsa up} would substitute other ports. */
     private static final int FROM = 10_000;
     private static final int TO = 32_000;
     private static final int RAFT_PORT_DISTANCE = 10_000;
@@ -33,7 +35,7 @@ public final class Ports {
         return free(0, RAFT_PORT_DISTANCE);
     }
 
-    /** One so that all that lie so far from it are free, and given with it. */
+    /** Returns a port such that the ports at all these distances from it are free, and reserves those. */
     public static synchronized int free(int... distances) {
         int farthest = IntStream.of(distances).max().orElse(0);
         while (true) {
@@ -54,7 +56,7 @@ public final class Ports {
     private static Socket hold(int port) throws IOException {
         Socket socket = new Socket();
         try {
-            // For itself alone first: two that reuse addresses would get the same one.
+            // Bind exclusively first: two sockets with SO_REUSEADDR could get the same port.
             socket.setReuseAddress(false);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             socket.setReuseAddress(true);

@@ -18,8 +18,8 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * A client that sends bytes, right or wrong ones, and reads replies as what they are made of, as their text (CR LF
- * shown as a blank, at the end cut off) or as a tree. Owned by one thread.
+ * A client that sends valid or invalid bytes. It reads replies as raw bytes, as text (CR LF shown as a space, the last
+ * one removed) or as a tree. Owned by one thread.
  */
 public final class RawClient implements AutoCloseable {
     private final Socket socket;
@@ -37,12 +37,12 @@ public final class RawClient implements AutoCloseable {
         this(new Socket(InetAddress.getLoopbackAddress(), port), bufferBytes);
     }
 
-    /** On a connection that somebody has made. */
+    /** Wraps an established connection. */
     public RawClient(Socket connected) throws IOException {
         this(connected, 1 << 16);
     }
 
-    /** As soon as somebody listens there. */
+    /** Connects as soon as a server listens on the port. */
     public static RawClient connect(int port) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
@@ -76,13 +76,13 @@ public final class RawClient implements AutoCloseable {
         send(frame(words));
     }
 
-    /** Words separated by blanks, sent as one command; its reply. */
+    /** Sends space-separated words as one command and returns its reply. */
     public String call(String line) throws IOException {
         send(line.split(" ", -1));
         return reply();
     }
 
-    /** The next reply's raw text, lines separated by a blank. */
+    /** Returns the next reply's raw text, with its lines separated by spaces. */
     public String reply() throws IOException {
         byte[] bytes = bytes();
         return new String(bytes, 0, bytes.length - 2, StandardCharsets.ISO_8859_1).replace("\r\n", " ");
@@ -94,7 +94,7 @@ public final class RawClient implements AutoCloseable {
         return RespReply.parse(bytes, 0, bytes.length);
     }
 
-    /** The next reply as it came. */
+    /** The next reply as raw bytes. */
     public byte[] bytes() throws IOException {
         while (true) {
             int length = decoder.decode(received, from, to);
@@ -123,7 +123,7 @@ public final class RawClient implements AutoCloseable {
         to += n;
     }
 
-    /** Whether something has come that was not read yet. */
+    /** Returns whether unread data is available. */
     public boolean hasMore() throws IOException {
         return from < to || in.available() > 0;
     }
@@ -136,7 +136,7 @@ public final class RawClient implements AutoCloseable {
         return all;
     }
 
-    /** Whether the server has closed the connection, without any more replies. Waits for it. */
+    /** Waits for input, and returns whether the server has closed the connection without further replies. */
     public boolean isClosedByServer() throws IOException {
         try {
             return from == to && in.read() < 0;

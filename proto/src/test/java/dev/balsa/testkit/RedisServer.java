@@ -30,8 +30,8 @@ public final class RedisServer implements AutoCloseable {
     /**
      * Starts a server.
      *
-     * @param directory where its files lie, {@code redis.log} among them
-     * @param options of the command line, {@code --name value}
+     * @param directory the directory for its files, including {@code redis.log}
+     * @param options command-line options, as {@code --name value}
      */
     public static RedisServer start(Reference reference, Path directory, String... options) throws IOException {
         String binary = reference.program("server");
@@ -42,22 +42,22 @@ public final class RedisServer implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("redis.log").toFile());
-        // SORT ALPHA goes by the order of letters of whoever starts it.
+        // SORT ALPHA uses the collation of the inherited locale.
         builder.environment().put("LC_ALL", "C");
         return new RedisServer(builder.start(), port);
     }
 
-    /** Where it listens, soon. */
+    /** Returns the port, on which the server may not be listening yet. */
     public int port() {
         return port;
     }
 
-    /** Waits for the end of one that was told to end; its exit code. */
+    /** Waits for a server that was asked to shut down, and returns its exit code. */
     public int ended() throws InterruptedException {
         return process.waitFor();
     }
 
-    /** Kills it. */
+    /** Kills the server. */
     @Override
     public void close() {
         process.destroyForcibly();

@@ -1,9 +1,8 @@
 package dev.balsa.testkit;
 
 /**
- * Of a random test: each has its own, the same in every run, so that a change is judged by what it changed. With
- * {@code -Dbalsa.seed=new} each run looks elsewhere; what it finds plays again with the seed that it printed.
- * Functions.
+ * Seeds for randomized tests. Each test has its own fixed seed by default, so results are reproducible.
+ * {@code -Dbalsa.seed=new} uses a new seed in each run; a failure can be replayed with the printed seed. Stateless.
  */
 public final class Seed {
     private Seed() {}

@@ -5,9 +5,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Where {@code balsa up} listens: everything follows from the front's port.
+ * The ports of {@code balsa up}, which all derive from the proxy's port.
  *
- * @param frontend the one that is given to it
+ * @param frontend the proxy's port, as passed to the command
  */
 public record UpPorts(int frontend) {
     public static final int NODES = 3;
@@ -15,12 +15,12 @@ public record UpPorts(int frontend) {
     private static final int CLUSTER_DISTANCE = 100;
     private static final int RAFT_DISTANCE = 10_000;
 
-    /** Free ones. */
+    /** Reserves a free set of ports. */
     public static UpPorts free() {
         return new UpPorts(Ports.free(new UpPorts(0).all().stream().mapToInt(distance -> distance).toArray()));
     }
 
-    /** Of node {@code i}, from 1 on, for plain clients. */
+    /** Returns the non-cluster port of node {@code i}, counting from 1. */
     public int plain(int i) {
         return frontend + i;
     }
@@ -33,7 +33,6 @@ public record UpPorts(int frontend) {
         return frontend + RAFT_DISTANCE + i;
     }
 
-    /** All of them. */
     public Set<Integer> all() {
         Set<Integer> all = new TreeSet<>(Set.of(frontend));
         IntStream.rangeClosed(1, NODES).forEach(i -> all.addAll(Set.of(plain(i), cluster(i), raft(i))));

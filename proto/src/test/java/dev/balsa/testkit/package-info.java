@@ -1,4 +1,4 @@
-/** What the tests of all modules start and talk to servers with. */
+/** Test utilities for starting and talking to servers, shared by all modules. */
 @NullMarked
 package dev.balsa.testkit;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Banks, sets, queues, streams, deadlines, locks and availability: a right and some wrong histories each. */
+/** Valid and invalid histories for banks, sets, queues, streams, expiry, locks and availability. */
 class AccountingTest {
     @Test
     void a_bank_keeps_its_total() {

@@ -7,7 +7,7 @@ import dev.balsa.chaos.history.Value;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Clients that wait in vain, answers that should not be, and marks that were not left as often as they should be. */
+/** Detection of unanswered clients, unexpected replies, and markers that were written too rarely. */
 class AnswersTest {
     private final Recorder recorder = new Recorder(System::nanoTime);
 

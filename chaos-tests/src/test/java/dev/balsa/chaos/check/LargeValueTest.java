@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Values made of pieces {@code [number from blocks]}: right histories, and a wrong one of each kind. */
+/** Values made of pieces {@code [number from blocks]}: valid histories, and an invalid one of each kind. */
 class LargeValueTest {
     private static final Checker LARGE = Linearizability.of(new LargeValue());
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Histories of registers and counters, right and wrong. */
+/** Valid and invalid histories of registers and counters. */
 class LinearizabilityTest {
     private static final Checker REGISTER = Linearizability.of(Model.REGISTER);
     private static final Checker COUNTER = Linearizability.of(Model.COUNTER);
@@ -143,12 +143,14 @@ class LinearizabilityTest {
         }
     }
 
-    /** Five clients of one register; each operation happens at a random moment between its beginning and its end. */
+    /**
+     * Simulates five clients of one register. Each operation takes effect at a random time between its start and end.
+     */
     private static History simulated(Random random, boolean stale) {
         long[] nanos = {0};
         Recorder recorder = new Recorder(() -> nanos[0]++);
         long value = -1;
-        // A write with a timeout may happen at any time later: only one that was answered can be read too late.
+        // A write that timed out may take effect at any later time, so only an acknowledged one can yield a stale read.
         long answered = 0;
         int[] process = {0, 1, 2, 3, 4};
         long[] argument = new long[5];

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Hand-made histories: {@code "0 invoke write [:x 1]"}, a line each, one millisecond apart unless {@code @millis} says.
+ * Builds histories from lines such as {@code "0 invoke write [:x 1]"}. Operations are one millisecond apart unless
+ * {@code @millis} sets the time.
  */
 final class Lines {
     private Lines() {}
@@ -31,7 +32,7 @@ final class Lines {
         return new History(ops);
     }
 
-    /** The names of what a checker finds. */
+    /** Returns the names of the anomalies that the checker finds. */
     static List<String> found(Checker checker, String... lines) {
         Verdict verdict = checker.check(history(lines));
         return verdict.anomalies().stream().map(Verdict.Anomaly::name).distinct().sorted().toList();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** One wrong history for each anomaly that has a name, and right ones that look like them. */
+/** One invalid history for each named anomaly, and similar histories that are valid. */
 class ListAppendTest {
     private static final Checker CHECKER = ListAppend.checker();
 
@@ -20,7 +20,7 @@ class ListAppendTest {
         return lines;
     }
 
-    /** Transactions one after the other. */
+    /** Transactions that run serially. */
     private static String[] inTurn(String... transactions) {
         String[] lines = new String[transactions.length * 2];
         for (int i = 0; i < transactions.length; i++) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages to subscribers: a right history, and a wrong one of each kind. */
+/** Messages to subscribers: a valid history, and an invalid one of each kind. */
 class MessageOrderTest {
     private static final Checker MESSAGES = new MessageOrder();
 

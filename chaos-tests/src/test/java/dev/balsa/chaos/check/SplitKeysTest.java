@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Commands over the keys of two groups: right histories, and a wrong one of each kind. */
+/** Commands on keys in two groups: valid histories, and an invalid one of each kind. */
 class SplitKeysTest {
     private static final Checker KEYS = new SplitKeys();
 

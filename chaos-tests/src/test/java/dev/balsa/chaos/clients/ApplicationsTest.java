@@ -52,8 +52,8 @@ import redis.clients.jedis.Transaction;
 import redis.clients.jedis.params.XReadGroupParams;
 
 /**
- * What applications use Redis for beside data: locks, queues, messages, transactions and copies of their own, by the
- * clients that people use, as a user with a password, at a node that need not lead and through a proxy.
+ * Common uses of Redis besides storage: locks, queues, messaging, transactions and client-side caching. Popular clients
+ * authenticate as an ACL user and connect both to a node that may be a follower and to a proxy.
  */
 @Nightly
 class ApplicationsTest {
@@ -68,7 +68,7 @@ class ApplicationsTest {
 
     @BeforeAll
     static void three_nodes_and_a_proxy_serve_a_user() throws IOException {
-        // A change of leader makes all copies void.
+        // A leader change would invalidate all client-side caches.
         cluster = TestCluster.create(directory, 3, 3, "cluster-secret between-nodes", "election-timeout-millis 3000",
                 "spread-leaders-after-millis 0");
         cluster.startAll();
@@ -247,10 +247,10 @@ class ApplicationsTest {
                 String written = "" + i;
                 await().atMost(TIMEOUT).until(() -> cache.get("cached"), written::equals);
             }
-            // The news of the last change may come after its value was read.
+            // The invalidation for the last change may arrive after its value was read.
             newsHaveCome(cache, copies, other);
             assertThat(cache.get("cached")).isEqualTo("49");
-            // Its own change is no news (NOLOOP).
+            // A client's own write does not invalidate its cache (NOLOOP).
             connection.sync().set("cached", "own");
             newsHaveCome(cache, copies, other);
             assertThat(copies).containsEntry("cached", "49");
@@ -260,14 +260,17 @@ class ApplicationsTest {
         }
     }
 
-    /** Waits for the news of one more change: of a key of the same group, so what is older has come before. */
+    /**
+     * Changes another key of the same group and waits for its invalidation, which implies that all earlier ones have
+     * arrived.
+     */
     private static void newsHaveCome(CacheFrontend<String, String> cache, Map<String, String> copies,
             StatefulRedisConnection<String, String> writer) {
         String marker = "{cached}marker" + System.nanoTime();
         writer.sync().set(marker, "1");
         assertThat(cache.get(marker)).isEqualTo("1");
         await().atMost(TIMEOUT).until(() -> {
-            // The news of the change before may come late, too.
+            // The invalidation for the previous change may arrive late too.
             cache.get(marker);
             writer.sync().set(marker, "2");
             return !copies.containsKey(marker);

@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** redis-benchmark: that every request is answered, not how fast. */
+/** Checks that every request of redis-benchmark is answered; speed is not measured. */
 abstract class BenchmarkScenarios extends ClientScenarios {
     @BeforeEach
     void redis_benchmark_is_installed() {
@@ -28,7 +28,7 @@ abstract class BenchmarkScenarios extends ClientScenarios {
 
     @Test
     void a_cluster_port_answers_every_request() throws Exception {
-        // With one leader for all groups redis-benchmark crashes, and it ends when a node leads that did not before.
+        // redis-benchmark crashes if one node leads all groups, and exits if another node becomes a leader.
         cluster().spreadLeaders();
         passes(run(1, node(1).cluster(), List.of("--cluster")));
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Three nodes with three groups that serve, for the tests of clients. Owned by the test's thread. */
+/** A serving cluster of three nodes and three groups, for client tests. Owned by the test's thread. */
 final class ClientCluster implements AutoCloseable {
     static final int NODES = 3;
     /** A key of each group: slots 15495, 3300 and 7365. */
@@ -30,14 +30,14 @@ final class ClientCluster implements AutoCloseable {
     }
 
     /**
-     * Starts it and waits until every node takes commands for every group.
+     * Starts the cluster and waits until every node accepts commands for every group.
      *
-     * @param password empty: none
+     * @param password empty for no password
      */
     static ClientCluster start(Path directory, String password) throws IOException {
         List<String> directives = new ArrayList<>();
-        // Clients are what is tested here: no leader is to lose its office because this machine is busy elsewhere,
-        // or to move in the middle of a test: a cluster-aware client is told so, and some do not try again.
+        // The clients are under test, so leaders must not change, whether because the machine is busy or through
+        // balancing: cluster clients would be redirected, and some do not retry.
         directives.addAll(List.of("election-timeout-millis 3000", "spread-leaders-after-millis 0"));
         if (!password.isEmpty()) {
             directives.add("requirepass " + password);
@@ -56,7 +56,7 @@ final class ClientCluster implements AutoCloseable {
         }
     }
 
-    /** Each node leads one group from now on, until one hands over. */
+    /** Makes each node the leader of one group, until the next leadership transfer. */
     void spreadLeaders() throws IOException {
         spreadAfter("500");
         await().atMost(TIMEOUT).until(() -> IntStream.rangeClosed(1, NODES)
@@ -76,7 +76,7 @@ final class ClientCluster implements AutoCloseable {
         }
     }
 
-    /** Of each group, in the order of their slots; fewer if a group is led by nobody. */
+    /** Returns the leader of each group in slot order. Groups without a leader are omitted. */
     private List<String> leadersSeenBy(int node) {
         try (RespSocket socket = aware(node)) {
             // Each range names its leader first: ":first :last *$host".
@@ -109,12 +109,12 @@ final class ClientCluster implements AutoCloseable {
         return cluster.node(node).ports();
     }
 
-    /** A connection to a node's port for plain clients, authenticated. */
+    /** Opens an authenticated connection to a node's port for non-cluster clients. */
     RespSocket plain(int node) throws IOException {
         return authenticated(ports(node).plain(), ports(node).host());
     }
 
-    /** A connection to a node's port for cluster-aware clients, authenticated. */
+    /** Opens an authenticated connection to a node's port for cluster clients. */
     RespSocket aware(int node) throws IOException {
         return authenticated(ports(node).cluster(), ports(node).host());
     }
@@ -127,19 +127,21 @@ final class ClientCluster implements AutoCloseable {
         return socket;
     }
 
-    /** The node that leads the first group, as all nodes see it. */
+    /** Returns the leader of the metadata group once all nodes agree on it. */
     int leader() {
         return await().atMost(TIMEOUT).until(this::leaderForAll, number -> number > 0);
     }
 
-    /** 0 = they do not agree, or a group is led by nobody. */
+    /** Returns 0 if the nodes disagree or a group has no leader. */
     private int leaderForAll() {
         List<List<String>> seen = IntStream.rangeClosed(1, NODES).mapToObj(this::leadersSeenBy).distinct().toList();
         boolean agreed = seen.size() == 1 && seen.getFirst().size() == KEY_OF_GROUP.length;
         return agreed ? seen.getFirst().getFirst().charAt("127.0.1.".length()) - '0' : 0;
     }
 
-    /** Has the node hand over all that it leads to {@code to}, and waits until everybody has heard of it. */
+    /**
+     * Transfers the leadership of all of the node's groups to {@code to}, and waits until all nodes report the change.
+     */
     void handOver(int from, int to) throws IOException {
         try (RespSocket socket = aware(from)) {
             String reply = socket.call(

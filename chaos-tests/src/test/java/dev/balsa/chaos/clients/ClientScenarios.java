@@ -7,7 +7,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Tests that share one cluster, each of which begins with nothing stored. */
+/** Base class for tests that share one cluster. Each test starts with an empty keyspace. */
 abstract class ClientScenarios {
     abstract ClientCluster cluster();
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients that people use, one kind after the other, against one cluster of three processes with three groups. */
+/** Runs popular clients in turn against one cluster of three processes with three groups. */
 @Integration
 class ClientsTest {
     @TempDir(cleanup = CleanupMode.NEVER)

@@ -39,7 +39,7 @@ import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
-/** A cluster that speaks TLS on every port, and users of its ACL. */
+/** A cluster with TLS on every port and with ACL users. */
 @Nightly
 class ClientsTlsTest {
     private static final List<String> PLAIN_TEXTS =
@@ -58,7 +58,7 @@ class ClientsTlsTest {
             jedis.aclSetUser("ops", "on", ">land", "allkeys", "allchannels", "+@all");
         }
         for (int node = 1; node <= UpPorts.NODES; node++) {
-            // A cluster-aware client is told when a leader moves, and Jedis does not try again.
+            // Cluster clients are redirected when a leader moves, and Jedis does not retry.
             try (Jedis jedis = new Jedis("127.0.0.1", cluster.ports().plain(node), config("client").build())) {
                 jedis.configSet("spread-leaders-after-millis", "0");
             }
@@ -77,7 +77,7 @@ class ClientsTlsTest {
         cluster.close();
     }
 
-    @SuppressWarnings("deprecation") // what replaces ssl() wants key stores
+    @SuppressWarnings("deprecation") // the replacement for ssl() requires key stores
     private static DefaultJedisClientConfig.Builder config(@Nullable String identity) throws IOException {
         return DefaultJedisClientConfig.builder().ssl(true).timeoutMillis(20_000)
                 .sslSocketFactory(cluster.context(identity).getSocketFactory());
@@ -88,7 +88,7 @@ class ClientsTlsTest {
         return RedisClient.builder().hostAndPort("127.0.0.1", port).clientConfig(alice).build();
     }
 
-    // -- who is refused -----------------------------------------------------------------------------------------
+    // -- rejected clients ---------------------------------------------------------------------------------------
 
     @Test
     void the_processes_listen_on_the_ports_that_the_readme_names_and_on_no_other() throws IOException {
@@ -118,7 +118,7 @@ class ClientsTlsTest {
         }
     }
 
-    /** What the server says, read to the end; nothing if it ends the connection. */
+    /** Returns the server's output up to the end of the stream, or an empty string if the connection fails. */
     private static String answer(int port, @Nullable String identity, String text) {
         try (SSLSocket socket = cluster.connect(port, identity)) {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
@@ -131,7 +131,7 @@ class ClientsTlsTest {
 
     private static String rest(Socket socket) {
         try {
-            // At most an alert of TLS.
+            // At most a TLS alert.
             byte[] bytes = socket.getInputStream().readAllBytes();
             assertThat(bytes.length).isLessThan(64);
             return new String(bytes, StandardCharsets.ISO_8859_1);
@@ -159,7 +159,7 @@ class ClientsTlsTest {
         }
     }
 
-    // -- who is served ------------------------------------------------------------------------------------------
+    // -- accepted clients ---------------------------------------------------------------------------------------
 
     @Test
     void jedis_serves_a_user_through_the_frontend_and_by_every_node() throws IOException {
@@ -258,7 +258,7 @@ class ClientsTlsTest {
         assertThat(cluster.said("status")).contains("WRONGPASS");
     }
 
-    // -- certificates that change -------------------------------------------------------------------------------
+    // -- certificate rotation -----------------------------------------------------------------------------------
 
     @Test
     void a_new_certificate_is_shown_by_every_port_and_open_connections_stay() throws IOException {

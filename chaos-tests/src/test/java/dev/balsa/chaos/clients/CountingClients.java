@@ -29,8 +29,8 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * Jedis, Lettuce, and redis-py and ioredis where they can be had, each as one cluster client that is never made anew.
- * They add 1 to 30 counters of their own, round after round, and note each round that does not count one more.
+ * One long-lived cluster client each of Jedis, Lettuce and, if available, redis-py and ioredis. In every round each
+ * client increments its own 30 counters, and records a failure if a counter did not grow by one.
  */
 public final class CountingClients implements AutoCloseable {
     private static final int KEYS = 30;
@@ -56,7 +56,7 @@ public final class CountingClients implements AutoCloseable {
         closing.add(lettuce::shutdown);
         count("lettuce", lettuce.connect().sync()::incr);
         List<String> addresses = seeds.stream().map(NodeProcess.Ports::clusterAddress).toList();
-        // Debian's: another one in the path does not see its libraries.
+        // Debian's Python: another one on the PATH would not find its libraries.
         String python = "/usr/bin/python3";
         Prerequisites.require(Files.isExecutable(Path.of(python))
                 && Tool.run("", List.of(python, "-c", "import redis.cluster")).status() == 0, "python3-redis");
@@ -104,12 +104,12 @@ public final class CountingClients implements AutoCloseable {
         });
     }
 
-    /** How many rounds each has counted right. */
+    /** Returns the number of correct rounds of each client. */
     public Map<String, Integer> rounds() {
         return new TreeMap<>(rounds);
     }
 
-    /** What those got in place of their counts who have stopped for it. */
+    /** Returns the wrong results. A client stops at its first one. */
     public List<String> wrong() {
         return List.copyOf(wrong);
     }

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Three nodes with three groups, and a proxy, that lose the leader of the group of {@link #TAG}: for all tests of a
- * class, and whole again before each. Owned by the test's thread.
+ * Three nodes with three groups and a proxy, for tests that kill the leader of the group of {@link #TAG}. The cluster
+ * is shared by all tests of a class and healed before each. Owned by the test's thread.
  */
 final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
-    /** The hash tag of what belongs to the first group. */
+    /** A hash tag that maps to group 0. */
     static final String TAG = "b";
 
     private @Nullable TestCluster started;
@@ -47,7 +47,7 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
         heal();
     }
 
-    /** Starts what was killed, and waits until all serve. */
+    /** Restarts killed nodes and waits until all nodes serve. */
     void heal() throws IOException {
         cluster().startAll();
         Until.allServe(cluster());
@@ -67,7 +67,7 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
         return Objects.requireNonNull(started);
     }
 
-    /** Addresses as a client wants them: "cluster" all nodes, "proxy" the proxy, "node" a node that does not lead. */
+    /** Returns client addresses: all nodes for "cluster", the proxy for "proxy", and a follower for "node". */
     List<String> addresses(String frontend) {
         return switch (frontend) {
             case "cluster" -> cluster().nodes().stream().map(node -> node.ports().clusterAddress()).toList();
@@ -84,13 +84,16 @@ final class FailingCluster implements BeforeAllCallback, BeforeEachCallback, Aft
         return cluster().node(await().atMost(TIMEOUT).until(this::leaderForAll, number -> number > 0));
     }
 
-    /** 0 = they do not agree. */
+    /** Returns 0 if the nodes disagree. */
     private int leaderForAll() {
         List<Integer> seen = cluster().nodes().stream().map(cluster()::leader).distinct().toList();
         return seen.size() == 1 ? seen.getFirst() : 0;
     }
 
-    /** kill -9; it is started again before the next test. A node that clients are connected to hands over before. */
+    /**
+     * Kills the leader with kill -9; it is restarted before the next test. A node that clients are connected to
+     * transfers its leadership first.
+     */
     void killLeader() {
         await().atMost(TIMEOUT).until(this::leader, leader -> leader.number() != used || !handsOver(leader)).kill();
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a plain client may say that concerns several groups. */
+/** Commands of a non-cluster client that involve several groups. */
 abstract class FrontendScenarios extends ClientScenarios {
     private final List<RespSocket> sockets = new ArrayList<>();
 

@@ -28,7 +28,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
 
-/** Jedis with its pool on a plain port, and its cluster client on the cluster ports. */
+/** Jedis' pooled client on a non-cluster port, and its cluster client on the cluster ports. */
 abstract class JedisScenarios extends ClientScenarios {
     private static final int KEYS = 300;
 
@@ -104,7 +104,7 @@ abstract class JedisScenarios extends ClientScenarios {
             }
             cluster().handOver(from, to);
             for (String key : ClientCluster.KEY_OF_GROUP) {
-                // The cluster client still holds the old map and is sent on; the plain client must not notice.
+                // The cluster client has a stale map and is redirected; the non-cluster client must be unaffected.
                 assertThat(aware.get(key)).isEqualTo("before");
                 assertThat(plain.set(key, "after")).isEqualTo("OK");
                 assertThat(aware.get(key)).isEqualTo("after");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Lettuce on a plain port, and its cluster client on the cluster ports. */
+/** Lettuce on a non-cluster port, and its cluster client on the cluster ports. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LettuceScenarios extends ClientScenarios {
     private static final int COMMANDS = 1_000;
@@ -46,7 +46,7 @@ abstract class LettuceScenarios extends ClientScenarios {
 
     @BeforeAll
     void threads() {
-        // Both native transports are in the class path; without this it says so with each connection.
+        // Both native transports are on the class path; without this, Lettuce logs that for every connection.
         System.setProperty("io.lettuce.core.iouring", "false");
         resources = DefaultClientResources.builder().ioThreadPoolSize(2).computationThreadPoolSize(2).build();
     }
@@ -144,7 +144,7 @@ abstract class LettuceScenarios extends ClientScenarios {
             aware.sync().set("a", "before");
             cluster().handOver(from, to);
             for (String key : ClientCluster.KEY_OF_GROUP) {
-                // The cluster client still holds the old map and is sent on; the plain client must not notice.
+                // The cluster client has a stale map and is redirected; the non-cluster client must be unaffected.
                 assertThat(aware.sync().set(key, "by the aware")).isEqualTo("OK");
                 assertThat(plain.sync().get(key)).isEqualTo("by the aware");
                 assertThat(plain.sync().set(key, "by the plain")).isEqualTo("OK");

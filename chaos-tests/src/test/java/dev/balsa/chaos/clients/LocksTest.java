@@ -28,18 +28,19 @@ import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 
 /**
- * Redisson's locks, which are scripts, while the leader is killed: never more holders than may be, and it goes on. A
- * semaphore without leases need not: who took a permit and had his connection closed before he knew has it for good.
+ * Redisson's script-based locks while the leader is killed: the number of holders never exceeds the limit, and clients
+ * keep making progress. A semaphore without leases is exempt from progress, because a permit leaks if the connection
+ * closes before the reply arrives.
  */
 @Integration
 class LocksTest {
     private static final int CLIENTS = 3;
     private static final int THREADS = 3;
     private static final long RUN_MILLIS = 8000;
-    /** Longer than a change of leader, so that who holds a lock has it as long as he thinks. */
+    /** Longer than a leader change, so that a lock does not expire under its holder. */
     private static final long LEASE_MILLIS = 4000;
     private static final long WAIT_MILLIS = 1000;
-    /** Redisson waits so long for the reply of a command whose connection was closed. */
+    /** Redisson's timeout for the reply to a command whose connection was closed. */
     private static final int TIMEOUT_MILLIS = 1500;
     private static final int PERMITS = 2;
     private static final int ROOM = 1000;
@@ -47,7 +48,7 @@ class LocksTest {
     @RegisterExtension
     static final FailingCluster CLUSTER = new FailingCluster();
 
-    /** What a thread may be in, and how much room it takes there: of {@link #ROOM} in all. */
+    /** A lock or semaphore. Each holder uses a share of the total capacity, {@link #ROOM}. */
     interface Guard {
         boolean enter() throws InterruptedException;
 
@@ -57,7 +58,7 @@ class LocksTest {
     enum Kind {
         LOCK, FAIR_LOCK, READ_WRITE_LOCK, SEMAPHORE, SEMAPHORE_WITH_LEASES;
 
-        /** @param number of the thread: the first of each client writes, the others read */
+        /** @param number the thread's number: the first thread of each client writes, the others read */
         int takes(int number) {
             return switch (this) {
                 case LOCK, FAIR_LOCK -> ROOM;
@@ -66,7 +67,9 @@ class LocksTest {
             };
         }
 
-        /** Who asked at a time and is in may be in until then; a lease begins later than that. */
+        /**
+         * Returns the time until which a guard requested at {@code asked} is certainly held; the lease starts later.
+         */
         long untilNanos(long asked) {
             return this == SEMAPHORE ? Long.MAX_VALUE : asked + TimeUnit.MILLISECONDS.toNanos(LEASE_MILLIS);
         }
@@ -121,12 +124,12 @@ class LocksTest {
     }
 
     /**
-     * A thread was in, and had the right to be: from when it knew that it had entered, as long as its lease lasts at
-     * least.
+     * An interval in which a thread certainly held the guard: it starts after the acquisition was confirmed and ends no
+     * later than the lease.
      */
     private record Stay(int takes, long fromNanos, long untilNanos) {}
 
-    /** The most room that was taken at a time. */
+    /** Returns the maximum capacity in use at any time. */
     private static int most(Collection<Stay> stays) {
         List<Stay> come = new ArrayList<>(stays);
         come.removeIf(stay -> stay.untilNanos <= stay.fromNanos);
@@ -150,7 +153,7 @@ class LocksTest {
         return (System.nanoTime() - nanos) / 1_000_000;
     }
 
-    /** Threads of several clients that go in and out of one kind of guard. */
+    /** Threads of several clients that acquire and release one kind of guard. */
     private static final class Crowd {
         private final Kind kind;
         private final AtomicInteger entered = new AtomicInteger();
@@ -166,7 +169,7 @@ class LocksTest {
             return kind.ordinal() % 2 == 0 ? "node" : "proxy";
         }
 
-        /** One thread's life. */
+        /** The loop of one thread. */
         void comeAndGo(Guard guard, int number, AtomicBoolean running) {
             while (running.get()) {
                 long asked = System.nanoTime();
@@ -218,7 +221,7 @@ class LocksTest {
                     }
                 }
             }
-            // However slow the machine is.
+            // Wait for progress, however slow the machine is.
             await().atMost(TIMEOUT).until(() -> millisSince(begun) > RUN_MILLIS / 4
                     && crowds.stream().allMatch(crowd -> crowd.entered.get() > 0));
             crowds.forEach(crowd -> crowd.beforeTheKill = crowd.entered.get());

@@ -19,18 +19,18 @@ import java.util.stream.Stream;
 final class NodePackages {
     private static final Path SOURCE = Path.of("src/test/npm");
     private static final Path INSTALLED = Path.of("target/npm");
-    /** What npm says where there is no registry, or one that has or gives no packages. */
+    /** Matches the npm errors for a registry that is unreachable, lacks the packages or denies them. */
     private static final Pattern UNOBTAINABLE =
             Pattern.compile("ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|E?TIMEDOUT|ENETUNREACH|EHOSTUNREACH|E40[1-4]|E5\\d\\d");
 
     private NodePackages() {}
 
-    /** A program after {@link #install}. */
+    /** Returns the path of a program after {@link #install}. */
     static String program(String name) {
         return INSTALLED.resolve(name).toString();
     }
 
-    /** As package-lock.json says; what is there already stays. */
+    /** Installs the versions in package-lock.json, and keeps packages that are already installed. */
     static synchronized void install() throws IOException, InterruptedException {
         Files.createDirectories(INSTALLED);
         // Test classes in other JVMs install into the same directory.

@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What programs of Node's make of scripts, while the leader is killed: BullMQ's queues and rate-limiter-flexible, by
- * ioredis. The programs are in {@code src/test/npm}; their packages are installed by npm, and without it the tests are
- * skipped.
+ * Script-based Node.js libraries on ioredis while the leader is killed: BullMQ and rate-limiter-flexible. The programs
+ * are in {@code src/test/npm}. npm installs their packages; without it the tests are skipped.
  */
 @Nightly
 class NodeProgramsTest {
@@ -40,7 +39,7 @@ class NodeProgramsTest {
         runs("limits.cjs", "\"millis\":6000");
     }
 
-    /** Runs a program behind each front at once, and kills the leader when the first of them says so. */
+    /** Runs a program against each frontend concurrently, and kills the leader when the first one requests it. */
     private static void runs(String program, String more) throws Exception {
         CompletableFuture<Void> kill = new CompletableFuture<>();
         CompletableFuture<Void> heal = new CompletableFuture<>();
@@ -55,7 +54,7 @@ class NodeProgramsTest {
                 }
             }).toList(), Thread::startVirtualThread));
         }
-        // Whatever has ended says no more.
+        // A program that has exited sends no more requests, so wait for the exit too.
         CompletableFuture<Void> ended = CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
         CompletableFuture.anyOf(kill, ended).join();
         CLUSTER.killLeader();

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Cluster clients of other languages: whether what they ask all masters reaches every key while each node leads one
- * group. The programs are in {@code src/test/masters} and {@code src/test/npm}; those whose language or library is not
- * installed are skipped.
+ * Checks that cluster clients of other languages reach every key with the commands they send to all masters, while each
+ * node leads one group. The programs are in {@code src/test/masters} and {@code src/test/npm}; those whose language or
+ * library is not installed are skipped.
  */
 abstract class ProgramScenarios extends ClientScenarios {
     private static final Path SOURCE = Path.of("src/test/masters");
-    /** 300 keys whose values were 0 to 299 before each grew by one. */
+    /** The expected output for 300 keys with the values 0 to 299, each incremented once. */
     private static final List<String> RIGHT = List.of("counted 300", "listed 300", "scanned 300", "scripts 45150",
             "heard hello", "left 0 None");
 
@@ -33,7 +33,7 @@ abstract class ProgramScenarios extends ClientScenarios {
 
     @Test
     void redis_py() throws Exception {
-        // Debian's: another one in the path does not see its libraries.
+        // Debian's Python: another one on the PATH would not find its libraries.
         Path python = Path.of("/usr/bin/python3");
         requireLibrary(Files.isExecutable(python) ? List.of(python.toString(), "-c", "import redis.cluster") : List.of("false"),
                 "python3-redis");

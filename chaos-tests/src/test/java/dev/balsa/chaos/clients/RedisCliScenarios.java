@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** redis-cli as people type it. */
+/** Typical uses of redis-cli. */
 abstract class RedisCliScenarios extends ClientScenarios {
     private static final int PIPED = 10_000;
 

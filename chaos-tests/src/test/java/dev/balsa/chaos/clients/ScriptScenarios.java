@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Scripts by clients that know nothing of groups: one server would know a script whatever its keys are. */
+/** Scripts of non-cluster clients. As on a single server, a cached script must be available for any key. */
 abstract class ScriptScenarios extends ClientScenarios {
     private static final String UNKNOWN = "-NOSCRIPT No matching script. Please use EVAL.";
 
@@ -40,7 +40,7 @@ abstract class ScriptScenarios extends ClientScenarios {
         }
     }
 
-    /** A script that nobody has seen. */
+    /** Returns a unique script, which no cache contains. */
     private static String script(String name) {
         return "redis.call('SET', KEYS[1], ARGV[1]) return '" + name + System.nanoTime() + "'";
     }
@@ -97,7 +97,7 @@ abstract class ScriptScenarios extends ClientScenarios {
                         .startsWith("*:").endsWith(reply);
             }
         }
-        // It was evaluated within the same transaction.
+        // The script was loaded by EVAL in the same transaction.
         String other = script("within");
         assertThat(nodes[0].calls(List.of(List.of("MULTI"), List.of("EVAL", other, "1", "b", "1"),
                 List.of("EVALSHA", sha(other), "1", "b", "2"), List.of("EXEC"))).getLast()).doesNotContain("NOSCRIPT");
@@ -163,11 +163,11 @@ abstract class ScriptScenarios extends ClientScenarios {
                 + "redis.register_function('writing', function(keys) return redis.call('SET', keys[1], 'by') end)");
         nodes[0].call("MSET", "a", "va", "b", "vb", "c", "vc");
         for (String key : ClientCluster.KEY_OF_GROUP) {
-            // The first EVALSHA in each group brings the text there.
+            // The first EVALSHA in each group copies the script there.
             assertThat(nodes[2].call("EVAL", script, "1", key)).startsWith("$v" + key);
             assertThat(nodes[1].call("EVALSHA", sha(script), "1", key)).startsWith("$v" + key);
         }
-        // An entry of the cluster's own, of a change of leader say, may come between, but not each time.
+        // An internal entry, such as that of a leader change, may be appended in between, but not in every attempt.
         await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             List<Integer> before = indexes();
             for (RespSocket node : nodes) {
@@ -231,7 +231,7 @@ abstract class ScriptScenarios extends ClientScenarios {
         }
     }
 
-    /** How far the logs of the groups are, on the node that is farthest: followers hear of the end a moment later. */
+    /** Returns each group's highest log index on any node; followers lag slightly. */
     private List<Integer> indexes() throws IOException {
         List<Integer> farthest = new ArrayList<>(List.of(0, 0, 0));
         for (RespSocket node : nodes) {

@@ -38,18 +38,18 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisNoScriptException;
 
 /**
- * The rate limiters that are copied from page to page, as scripts, each asked by many clients while the leader is
- * killed: by the server's clock never more than the limit pass, and afterwards it goes on.
+ * Common rate limiter scripts, each called by many clients while the leader is killed. By the server's clock the limit
+ * is never exceeded, and calls pass again after the failover.
  */
 @Nightly
 class ScriptedLimitsTest {
     private static final int CLIENTS = 8;
     private static final long RUN_MILLIS = 6000;
-    /** Between two calls of a client: they are still many times more than may pass. */
+    /** The pause between two calls of a client. The call rate is still many times the limit. */
     private static final long PAUSE_NANOS = 2_000_000;
     private static final int LIMIT = 20;
     private static final long WINDOW_MICROS = 500_000;
-    /** A call that takes longer says nothing of when it passed. */
+    /** A call that takes longer does not reveal when it passed. */
     private static final long LATE_MILLIS = 100;
     private static final String NOW = "local t = redis.call('TIME') local now = t[1] * 1000000 + t[2] ";
 
@@ -63,7 +63,7 @@ class ScriptedLimitsTest {
                 + "if redis.call('ZCARD', KEYS[1]) < tonumber(ARGV[1]) then "
                 + "redis.call('ZADD', KEYS[1], now, ARGV[3]) redis.call('PEXPIRE', KEYS[1], ARGV[2] / 1000) return now end "
                 + "return 0"),
-        /** Tokens that come back at a rate. */
+        /** Tokens that are refilled at a fixed rate. */
         TOKEN_BUCKET("local limit, window = tonumber(ARGV[1]), tonumber(ARGV[2]) "
                 + "local b = redis.call('HMGET', KEYS[1], 'tokens', 'at') "
                 + "local tokens, at = tonumber(b[1]) or limit, tonumber(b[2]) or now "
@@ -71,7 +71,7 @@ class ScriptedLimitsTest {
                 + "local passes = tokens >= 1 if passes then tokens = tokens - 1 end "
                 + "redis.call('HMSET', KEYS[1], 'tokens', tokens, 'at', now) "
                 + "redis.call('PEXPIRE', KEYS[1], math.ceil(window / 500)) return passes and now or 0"),
-        /** A counter that dies with its window. */
+        /** A counter that expires with its window. */
         FIXED_WINDOW("local n = redis.call('INCR', KEYS[1]) "
                 + "if n == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[2] / 1000) end "
                 + "return n <= tonumber(ARGV[1]) and now or 0"),
@@ -87,7 +87,7 @@ class ScriptedLimitsTest {
             script = NOW + text;
         }
 
-        /** How many may pass within so many microseconds, the first and the last included. */
+        /** Returns the number of calls allowed within {@code micros}, including the first and the last. */
         double most(long micros) {
             return switch (this) {
                 case SLIDING_WINDOW -> micros < WINDOW_MICROS ? LIMIT : Double.MAX_VALUE;
@@ -110,7 +110,7 @@ class ScriptedLimitsTest {
         passed.forEach(ScriptedLimitsTest::judge);
     }
 
-    /** @param passed gets the time of each call that passes, in microseconds */
+    /** @param passed receives the time of each call that passes, in microseconds */
     private static Load<Jedis> load(Limiter limiter, Queue<Long> passed) {
         String[] address = CLUSTER.addresses(limiter.ordinal() % 2 == 0 ? "node" : "proxy").getFirst().split(":", -1);
         String key = "{" + FailingCluster.TAG + "}" + limiter;
@@ -182,8 +182,8 @@ class ScriptedLimitsTest {
         } finally {
             client.shutdown();
         }
-        // Redisson sends its own clock, which it reads after this test has. Who is held up after that, or sends the same
-        // once more, passes by a clock of which the limit is no longer known: those are left out.
+        // Redisson sends its own clock reading, which it takes after the test's. For a call that is delayed or retried
+        // the two readings may be far apart, so such calls are excluded.
         List<Long> times = passed.stream().sorted().toList();
         for (int i = 0; i + LIMIT < times.size(); i++) {
             assertThat(times.get(i + LIMIT) - times.get(i)).as("%d calls", LIMIT + 1).isGreaterThanOrEqualTo(millis - LATE_MILLIS);
@@ -203,12 +203,12 @@ class ScriptedLimitsTest {
     }
 
     /**
-     * Who asks a limiter. What has no known outcome counts as refused.
+     * The load on one limiter. A call with an unknown outcome counts as rejected.
      *
-     * @param enough whether enough was asked, by the time of the kill in milliseconds
+     * @param enough tests whether enough calls were made, given the time of the kill in milliseconds
      */
     private record Load<C extends Closeable>(Opening<C> opening, Asking<C> asking, LongPredicate enough) {
-        /** One client's life. */
+        /** The loop of one client. */
         void ask(int number, AtomicBoolean running, Queue<Throwable> failures) {
             for (int n = 0; running.get();) {
                 try (C connection = opening.open()) {
@@ -218,7 +218,8 @@ class ScriptedLimitsTest {
                     }
                 } catch (JedisConnectionException | JedisClusterException | RedisTimeoutException
                         | RedisConnectionException lost) {
-                    // Nobody knows, or the cluster was down for longer than it waits: the next connection goes on.
+                    // The outcome is unknown, or the outage exceeded the client's timeout. Continue on a new
+                    // connection.
                     n++;
                 } catch (Exception e) {
                     failures.add(e);
@@ -228,8 +229,8 @@ class ScriptedLimitsTest {
     }
 
     /**
-     * Many clients of each limiter ask until the time is over and there is enough, however slow the machine; the leader
-     * is killed in between.
+     * Runs many clients per limiter until the run time has elapsed and enough calls were made, however slow the machine
+     * is. The leader is killed during the run.
      */
     private static void run(List<Load<?>> loads) throws Exception {
         long begun = System.nanoTime();

@@ -27,8 +27,8 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code balsa up --tls} starts, three nodes and a front, with certificates of the test's own. Owned by the test's
- * thread.
+ * The three nodes and the proxy that {@code balsa up --tls} starts, with the test's own certificates. Owned by the
+ * test's thread.
  */
 final class SecureCluster implements AutoCloseable {
     private static final int START_SECONDS_MAX = 90;
@@ -58,7 +58,7 @@ final class SecureCluster implements AutoCloseable {
         }
     }
 
-    /** A process of Balsa, which writes into {@code log}. */
+    /** Starts a Balsa process whose output goes to {@code log}. */
     private Process balsa(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(JavaCommand.balsa(List.of()));
         command.addAll(List.of(arguments));
@@ -87,7 +87,7 @@ final class SecureCluster implements AutoCloseable {
         return tls().resolve(name).toString();
     }
 
-    /** Another certificate and key for all nodes and the front. */
+    /** Issues a new certificate and key for all nodes and the proxy. */
     void renewCertificate() throws IOException {
         authority.issue(tls(), "node", List.of("localhost", "127.0.0.1"));
     }
@@ -98,7 +98,7 @@ final class SecureCluster implements AutoCloseable {
         return ports;
     }
 
-    /** What the processes listen on, as the system says. */
+    /** Returns the ports on which the processes listen, according to the operating system. */
     Set<Integer> listening() throws IOException {
         Set<String> sockets = new TreeSet<>();
         for (ProcessHandle one : Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList()) {
@@ -130,7 +130,7 @@ final class SecureCluster implements AutoCloseable {
 
     // -- clients ------------------------------------------------------------------------------------------------
 
-    /** @param identity the certificate shown, {@code client} say; null: none */
+    /** @param identity the certificate to present, such as {@code client}, or null for none */
     SSLContext context(@Nullable String identity) throws IOException {
         Identity shown = identity == null ? Identity.NONE
                 : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
@@ -151,7 +151,7 @@ final class SecureCluster implements AutoCloseable {
         return socket;
     }
 
-    /** The command line's exit status; what it printed is in {@link #said}. */
+    /** Runs a CLI command and returns its exit status; {@link #said} returns its output. */
     int run(String... arguments) throws Exception {
         Process tool = balsa(arguments);
         if (!tool.waitFor(START_SECONDS_MAX, TimeUnit.SECONDS)) {

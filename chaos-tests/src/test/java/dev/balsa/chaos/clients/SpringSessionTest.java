@@ -40,10 +40,9 @@ import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 
 /**
- * Sessions of web applications as Spring keeps them: hashes with deadlines, an index by user, and keyspace events that
- * tell each process of the application which sessions began and ended; at a node and through a proxy. One group: a
- * session that gets another id is renamed, and with several groups that may be from one to another, as with Redis
- * Cluster.
+ * Spring Session, through a node and through a proxy: hashes with a TTL, an index by user, and keyspace events that
+ * notify each application process of created and ended sessions. The cluster has one group, because changing a
+ * session's ID renames its key, and the two names may belong to different groups, as in Redis Cluster.
  */
 @Nightly
 class SpringSessionTest {
@@ -57,7 +56,7 @@ class SpringSessionTest {
 
     @BeforeAll
     static void three_nodes_and_a_proxy_serve() throws IOException {
-        // Across a change of leader events may be lost.
+        // Events may be lost across a leader change.
         cluster = TestCluster.create(directory, 3, 1, "election-timeout-millis 3000", "spread-leaders-after-millis 0",
                 "notify-keyspace-events Egx");
         cluster.startAll();
@@ -140,7 +139,7 @@ class SpringSessionTest {
         assertThat(found.<String>getAttribute("cart")).isEqualTo("three apples");
         assertThat(sessions.findByPrincipalName(user)).containsOnlyKeys(session.getId());
 
-        // As at every login.
+        // Change the session ID, as every login does.
         String before = found.getId();
         String after = found.changeSessionId();
         found.removeAttribute("cart");

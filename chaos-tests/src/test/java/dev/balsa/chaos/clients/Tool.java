@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A program of Redis's own, run to its end. Stateless. */
+/** Runs a Redis program to completion. Stateless. */
 public final class Tool {
     private static final int RUN_MAX_SECONDS = 180;
 
     private Tool() {}
 
     /**
-     * How it ended.
+     * The result of a run.
      *
      * @param output standard output and standard error
-     * @param cut whether it took too long and was killed
+     * @param cut whether the program timed out and was killed
      */
     public record Result(int status, String output, boolean cut) {
         List<String> lines() {
@@ -25,14 +25,14 @@ public final class Tool {
         }
     }
 
-    /** @param input what the program reads from its standard input */
+    /** @param input the program's standard input */
     public static Result run(String input, List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         Thread writer = Thread.ofVirtual().start(() -> {
             try (var out = process.getOutputStream()) {
                 out.write(input.getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
-                // It ended without reading everything: its status and output tell why.
+                // The program exited without reading all input; its status and output give the reason.
                 throw new UncheckedIOException(e);
             }
         });

@@ -1,4 +1,4 @@
-/** The clients that people use, against a cluster of processes. */
+/** Tests of popular clients against a cluster of processes. */
 @NullMarked
 package dev.balsa.chaos.clients;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Nodes that are no processes of this machine: what their script is told, and the files for containers. */
+/** Nodes that are not local processes: the arguments passed to their control script, and the container files. */
 class ContainersTest {
     private static final Path DOCKER = Path.of("docker");
     private static final List<String> WORDS = List.of("start", "stop", "kill", "pause", "resume", "alive", "cut",

@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that ends by itself is told from one that was killed. */
+/** A process that exits spontaneously is distinguished from one that was killed. */
 class EndedTest {
     @TempDir
     Path directory;
 
     @Test
     void only_who_was_not_asked_to_end_has_ended_by_itself() throws Exception {
-        // In the place of a node: one that never ends by itself.
+        // A stand-in for a node that never exits spontaneously.
         ChildProcess killed = new ChildProcess(
                 List.of("help"), directory.resolve("killed.log"), List.of("sh", "-c", "exec tail -f /dev/null"));
         killed.start();

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Histories are written as Jepsen writes them, and read again as they were. */
+/** Histories are written in Jepsen's format and read back unchanged. */
 class HistoryTest {
     @TempDir
     Path directory;

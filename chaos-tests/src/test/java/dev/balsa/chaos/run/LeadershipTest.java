@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** What the nodes' logs tell of who leads, and whether anything had been broken then. */
+/** Derives leadership changes from the nodes' logs, and whether a fault was active at the time. */
 class LeadershipTest {
     private static final String LEADS = "%s INFO  [balsa-io-1-1]           d.b.n.r.SlotGroupStateMachine "
             + "group %s: leads in term %d";

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /** An unpacked tar. Its programs run with an empty environment and without a JDK on {@code PATH}. */
 final class Installation {
-    /** What the launcher calls, apart from shell builtins. */
+    /** The programs that the launcher calls, apart from shell builtins. */
     private static final List<String> SYSTEM_PROGRAMS = List.of("readlink", "dirname", "rm");
 
     private final Path root;

@@ -41,7 +41,7 @@ class ClusterSimulationTest {
     private static final int SEEDS = ONLY != null ? 1 : Integer.getInteger("balsa.seeds", 20);
     private static final int FAULT_MILLIS = 2_000;
     private static final int SETTLE_MAX_MILLIS = 20_000;
-    /** One in each group. */
+    /** One set in each group. */
     private static final List<String> SETS = List.of("f", "c", "a");
     private static final List<String> TOKENS = List.of("t1", "t2", "t3", "t4");
 

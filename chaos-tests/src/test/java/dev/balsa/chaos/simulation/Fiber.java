@@ -4,7 +4,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Code that blocks, within a simulation: it has a thread, which runs only while the simulation's own waits for it. */
+/** Runs blocking code in a simulation, on a thread that runs only while the simulation's thread waits for it. */
 final class Fiber {
     private final Semaphore its = new Semaphore(0);
     private final Semaphore ours = new Semaphore(0);
@@ -18,14 +18,14 @@ final class Fiber {
         void run() throws Exception;
     }
 
-    /** It begins at the first {@link #goOn}. */
+    /** The body starts at the first {@link #goOn}. */
     Fiber(Body body) {
         Thread.ofVirtual().start(() -> {
             its.acquireUninterruptibly();
             try {
                 body.run();
             } catch (InterruptedException killing) {
-                // Its process is gone.
+                // The simulated process has crashed.
             } catch (Exception | AssertionError e) {
                 failure = e;
             } finally {
@@ -35,7 +35,7 @@ final class Fiber {
         });
     }
 
-    /** Lets it run until it waits for something that is not so; returns whether it has more to do. */
+    /** Runs the body until it waits for a condition that is false. Returns whether it has more work. */
     boolean goOn() {
         if (!ended && (killed || due.getAsBoolean())) {
             its.release();
@@ -47,13 +47,13 @@ final class Fiber {
         return !ended;
     }
 
-    /** Ends it where it waits. */
+    /** Terminates the body at its current wait. */
     void kill() {
         killed = true;
         boolean _ = goOn();
     }
 
-    /** Called by its body. */
+    /** Called by the body. */
     void await(BooleanSupplier until) throws InterruptedException {
         if (!killed && !until.getAsBoolean()) {
             due = until;

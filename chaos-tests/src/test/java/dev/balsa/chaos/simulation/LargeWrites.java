@@ -22,7 +22,7 @@ final class LargeWrites {
     static final int SLOT = Slots.slot(new byte[] {'a'}, 0, 1);
     static final List<String> KEYS = List.of("{a}list", "{a}other", "{a}set", "{a}few", "{a}zset", "{a}hash",
             "{a}stream", "{a}events", "{a}string");
-    /** In the place of a content. */
+    /** Replaces the content of a key that is about to expire. */
     static final String DIES_SOON = "dies soon";
 
     private static final int ELEMENTS = 140;
@@ -46,7 +46,7 @@ final class LargeWrites {
             "APPEND {a}string #", "SETBIT {a}string # 1", "SETRANGE {a}string # #", "BITFIELD {a}string INCRBY u8 # 1",
             "EXPIRE ? 100#", "EXPIRE ? 100# GT", "PERSIST ?",
             "EVAL redis.call('RPUSH',KEYS[1],redis.call('SPOP',KEYS[2])) 2 {a}list {a}set");
-    /** They end a value, or put another in its place. */
+    /** Commands that delete or replace a value. */
     private static final List<String> SELDOM = List.of("DEL ?", "PEXPIRE ? 1#", "EXPIRE ? -1 NX", "COPY ? ? REPLACE",
             "RENAME {a}list {a}other", "SUNIONSTORE {a}few {a}set {a}few", "SORT {a}list ALPHA STORE {a}list",
             "HEXPIRE {a}hash 100# FIELDS 1 #", "ZRANGESTORE {a}zset {a}zset 1 -1", "BITOP NOT {a}string {a}string");
@@ -57,7 +57,7 @@ final class LargeWrites {
         this.random = random;
     }
 
-    /** The commands that make the values. */
+    /** Returns the commands that create the values. */
     List<List<byte[]>> first() {
         List<List<byte[]>> all = new ArrayList<>();
         all.add(filled("RPUSH {a}list", "%d" + LONG));
@@ -91,7 +91,7 @@ final class LargeWrites {
         return split(line.toString());
     }
 
-    /** All that a client could find out about each key, however it is kept. */
+    /** Returns everything that a client can observe about each key, independent of its encoding. */
     static Map<String, String> contents(ReplicaState state) {
         Map<String, String> contents = new TreeMap<>();
         for (String key : KEYS) {

@@ -15,29 +15,29 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to counters and reads them, and routes as a front does: what was not executed is sent elsewhere, what is unknown
- * stays so. Owned by the simulation's thread.
+ * Increments and reads counters, and routes as a frontend does: a request that was not executed is sent elsewhere, and
+ * an unknown outcome stays unknown. Owned by the simulation's thread.
  */
 final class SimulatedClient {
     static final int KEYS = 2;
     private static final int TIMEOUT_MILLIS = 300;
     private static final int RETRY_MILLIS = 7;
-    /** After so long another leader may be known, and the link to this one is given up. */
+    /** After this time another leader may be known, and the link to the current one is abandoned. */
     private static final int LINK_MILLIS = 60;
 
-    /** What becomes of an addition of which nobody has said what became of it. */
+    /** The handling of an increment whose outcome is unknown. */
     enum Unknown {
-        /** It may have happened. */
+        /** The outcome stays unknown; the increment may have been applied. */
         STAYS,
-        /** The group's log knows, and is asked. */
+        /** Session recovery retrieves the outcome from the group's log. */
         RESUMED,
-        /** The deposed leader finds out, as a follower. */
+        /** The deposed leader learns the outcome as a follower. */
         AWAITED,
-        /** A planted bug: it is sent again. */
+        /** A planted bug: the increment is sent again. */
         SENT_AGAIN,
-        /** A planted bug: who leads says what it knows, before it has applied what its predecessors have left. */
+        /** A planted bug: the new leader answers before it has applied the entries of earlier terms. */
         ASKED_TOO_EARLY,
-        /** A planted bug: it gets the reply of the one before it. */
+        /** A planted bug: the increment receives the reply of the previous one. */
         MIXED_UP;
 
         boolean isResumed() {
@@ -49,7 +49,7 @@ final class SimulatedClient {
     private final Recorder recorder;
     private final Random random;
     private final Unknown unknown;
-    /** Who numbers the additions, 0 = it has not begun, and the last number. */
+    /** The client session (0 = not started) and its last sequence number. */
     private long sender;
     private long number;
     private int process;
@@ -61,11 +61,11 @@ final class SimulatedClient {
         final Value value;
         final long untilMillis;
         long sendMillis;
-        /** Whether an attempt is on its way, when it was made, and how many there were. */
+        /** True if an attempt is in flight; its send time; and the number of attempts. */
         boolean sent;
         long sentMillis;
         int attempts;
-        /** Whether an attempt may have had an effect that nobody knows of. */
+        /** True if an attempt may have had an unknown effect. */
         boolean unsure;
 
         Operation(String f, Value value, long nowMillis) {
@@ -226,7 +226,7 @@ final class SimulatedClient {
         }
     }
 
-    /** The end of waiting: what was on its way may happen yet. */
+    /** Stops waiting. A request in flight may still be applied. */
     void giveUp() {
         Operation operation = open;
         if (operation != null) {
@@ -284,7 +284,7 @@ final class SimulatedClient {
             this.attempt = ++operation.attempts;
         }
 
-        /** Whether the client still listens on this link. */
+        /** Returns whether the client still waits for this attempt. */
         final boolean isAwaited() {
             return open == operation && operation.attempts == attempt;
         }

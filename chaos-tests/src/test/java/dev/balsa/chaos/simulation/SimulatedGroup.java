@@ -11,8 +11,9 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Three replicas whose clocks differ: crashes, restarts, elections, isolation, loss and reordering. The replicas are
- * the product's (state machine, batches, read rounds, log time), the log is {@link InMemoryRaft}. Owned by one thread.
+ * Three replicas with skewed clocks, subject to crashes, restarts, elections, isolation, message loss and reordering.
+ * The replicas run production code (state machine, batches, ReadIndex rounds, log time); the log is
+ * {@link InMemoryRaft}. Owned by one thread.
  */
 final class SimulatedGroup implements AutoCloseable {
     private static final int REPLICAS = 3;
@@ -33,7 +34,7 @@ final class SimulatedGroup implements AutoCloseable {
                 background, delayMillis);
     }
 
-    /** @param delayMillis of a message, at most */
+    /** @param delayMillis the maximum delay of a message */
     SimulatedGroup(ClusterMap.Group row, Random random, Path directory, ExecutorService background, int delayMillis) {
         this.row = row;
         this.random = random;
@@ -61,7 +62,7 @@ final class SimulatedGroup implements AutoCloseable {
         return nowMillis;
     }
 
-    /** Those of now; one that has crashed is replaced when it is restarted. */
+    /** Returns the current replicas. A crashed replica is replaced on restart. */
     List<SimulatedReplica> replicas() {
         return replicas;
     }
@@ -76,7 +77,7 @@ final class SimulatedGroup implements AutoCloseable {
         }
     }
 
-    /** Breaks something, or mends it. */
+    /** Injects or heals a random fault. */
     void disturb() {
         int victim = random.nextInt(REPLICAS);
         switch (random.nextInt(6)) {
@@ -119,7 +120,7 @@ final class SimulatedGroup implements AutoCloseable {
         }
     }
 
-    /** Mends everything; somebody leads in a new term. */
+    /** Heals all faults and elects a leader in a new term. */
     void heal() {
         for (int i = 0; i < REPLICAS; i++) {
             connected[i] = true;

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Slots are ordered from group to group and cancelled, and values of all types change meanwhile; what the groups send
- * each other comes late, in another order, or never. At each handover the target must have what the source has.
+ * Requests and cancels slot migrations while values of all types change. Messages between groups are delayed, reordered
+ * or lost. At each ownership transfer the target must hold the same data as the source.
  */
 final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
     private static final int LOOK_MILLIS = 10;
@@ -54,7 +54,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         this.map = new ClusterMap(1, List.of(), IntStream.range(0, count).mapToObj(id -> new ClusterMap.Group(id,
                 List.of(new SlotRange(id * Slots.COUNT / count, (id + 1) * Slots.COUNT / count - 1)), List.of()))
                 .toList());
-        // Clients ask any group, so each has to know its slots from the start.
+        // Clients may contact any group, so each group must know its slots from the start.
         List<CompletableFuture<RespReply>> first = new ArrayList<>();
         groups.forEach(SimulatedGroup::millisecond);
         for (ClusterMap.Group row : map.groups()) {
@@ -77,12 +77,12 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return groups.getFirst().nowMillis();
     }
 
-    /** How often a target has become the owner of slots. */
+    /** Returns the number of times that a target became the owner of slots. */
     int handovers() {
         return handovers;
     }
 
-    /** At how many of them commands that had changed a large value were the last piece before. */
+    /** Returns the number of ownership transfers whose last batch held commands that had changed a large value. */
     int commandsBehind() {
         return commandsBehind;
     }
@@ -106,7 +106,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
     private void operate() {
         int any = random.nextInt(groups.size());
         if (random.nextInt(80) == 0) {
-            // Around the keys that there are.
+            // Choose slots around existing keys.
             int slot = random.nextBoolean() ? LargeWrites.SLOT
                     : slotOf("counter:" + random.nextInt(SimulatedClient.KEYS));
             String slots = Math.max(0, slot - random.nextInt(3)) + "-"
@@ -137,7 +137,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
                 }
             }
             if (random.nextInt(50) == 0) {
-                // A target gives up what has stopped coming; it may be wrong about that.
+                // A target abandons a migration that appears to have stalled, possibly wrongly.
                 leader(id).group().state().slots().open()
                         .forEach((source, attempt) -> sendAsync(group,
                                 words("BALSA", "SLOTS", "REFUSE", source, attempt)));
@@ -151,7 +151,7 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
                 || IntStream.range(0, groups.size()).anyMatch(id -> leader(id).group().state().slots().isMigrating());
     }
 
-    /** One that believes that it leads, else any. */
+    /** Returns a replica that believes it is the leader, or else any replica. */
     private SimulatedReplica leader(int group) {
         List<SimulatedReplica> all = groups.get(group).replicas();
         List<SimulatedReplica> leading = all.stream().filter(one -> one.isUp() && one.group().leads()).toList();
@@ -187,13 +187,13 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return answer;
     }
 
-    /** A sender's command for a group. */
+    /** Sends a command from a migration source to a group. */
     CompletableFuture<RespReply> send(SimulatedReplica from, int group, List<byte[]> words) {
         CompletableFuture<RespReply> answer = new CompletableFuture<>();
         Args args = request(words);
         commandsBehind += args.is(1, "SLOTRUN") && args.count() > 5 + 4 * LargeWrites.KEYS.size()
                 && from.group().state().slots().outgoing() != null ? 1 : 0;
-        // What the source has while the slots wait.
+        // The source's data while the slots are frozen.
         Map<String, String> sent = args.count() > 2 && args.is(2, "OWN") ? leaving(from.group().state()) : null;
         Message message = new Message(nowMillis() + random.nextInt(3), () -> {
             SimulatedReplica to = leader(group);
@@ -218,19 +218,19 @@ final class SimulatedMoves implements Simulation.Doings, AutoCloseable {
         return source.slots().isLeaving(LargeWrites.SLOT) ? LargeWrites.contents(source) : Map.of();
     }
 
-    /** The target has just applied OWN, and nothing behind it. */
+    /** Called when the target has applied OWN and no later entry. */
     private void compare(Map<String, String> sent, ReplicaState target) {
         handovers++;
         Map<String, String> there = sent.isEmpty() ? sent : LargeWrites.contents(target);
         sent.forEach((key, content) -> {
-            // The clocks differ: what dies soon may have died there.
+            // The clocks are skewed, so a key that is about to expire may have expired at the target.
             if (!content.equals(there.get(key)) && !content.equals(LargeWrites.DIES_SOON)) {
                 wrong.add(key + " was " + content + " and has become " + there.get(key));
             }
         });
     }
 
-    /** Each seed ends with equal replicas, each slot in one group, and no value changed by moving. */
+    /** Asserts that replicas are equal, each slot is in one group, and no migration has changed a value. */
     void assertWhole() {
         assertThat(wrong).isEmpty();
         assertThat(goOn()).as("slots are still moving").isFalse();

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The product's slot group with a loop whose time stands still until it is told. Owned by the simulation's thread. */
+/** The production slot group on an event loop whose clock is advanced manually. Owned by the simulation's thread. */
 final class SimulatedReplica {
     private static final long ARENA_BYTES = 1 << 24;
 
@@ -28,7 +28,7 @@ final class SimulatedReplica {
     private final ArrayDeque<Runnable> afterEntries = new ArrayDeque<>();
     private boolean up = true;
 
-    /** @param wallMillis this replica's clock, which may be wrong; its seconds are as long as the others' */
+    /** @param wallMillis this replica's clock, which may be offset but runs at the same rate as the others */
     SimulatedReplica(ClusterMap.Group row, LongSupplier wallMillis, LongSupplier nanos, long seed,
             ExecutorService background) {
         channel.freezeTime();
@@ -53,7 +53,7 @@ final class SimulatedReplica {
         return replica.backend();
     }
 
-    /** Connects it to its log. */
+    /** Connects the replica to its log. */
     void open(RaftGroup log) {
         replica.open(log);
         channel.runPendingTasks();
@@ -67,12 +67,12 @@ final class SimulatedReplica {
         return up;
     }
 
-    /** Nothing of it runs any more. */
+    /** Stops all activity of the replica. */
     void crash() {
         up = false;
     }
 
-    /** Runs something when what its log has delivered by now is applied. */
+    /** Runs a task once the entries that the log has delivered so far are applied. */
     void afterEntries(Runnable task) {
         afterEntries.add(task);
     }
@@ -83,7 +83,7 @@ final class SimulatedReplica {
         }
     }
 
-    /** Lets its loop do what is due a millisecond later. */
+    /** Advances the event loop by one millisecond and runs the tasks that are due. */
     void millisecond() {
         channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
         channel.runPendingTasks();
@@ -93,7 +93,7 @@ final class SimulatedReplica {
         }
     }
 
-    /** Its process is gone. */
+    /** Releases the state of a replica whose process has ended. */
     void close() {
         ((SlotGroupStateMachine) replica.machine()).close();
     }

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The product's sender of slots on a simulated replica. */
+/** The production slot migration on a simulated replica. */
 final class SimulatedSource implements SlotSource {
-    /** So small that a few kilobytes take several steps and pieces, and are large values. */
+    /** Small limits, so that a few kilobytes need several batches and pieces and count as large values. */
     private static final MoveLimits LIMITS = new MoveLimits(50 << 20, 16 << 10, 4 << 10, 2 << 10);
-    /** Nobody waits for longer than the rest of a run. */
+    /** Caps every wait, so that none outlasts the run. */
     private static final long TIMEOUT_MILLIS = 100;
 
     private final int id;
@@ -40,7 +40,7 @@ final class SimulatedSource implements SlotSource {
         this.world = world;
     }
 
-    /** Has the sender begin, if this replica believes that it leads and has something to send. */
+    /** Starts the migration if this replica believes it is the leader and has slots to send. */
     void poll() {
         var slots = replica.group().state().slots();
         if (running == null && leadership().isLeader() && (slots.outgoing() != null || !slots.requests().isEmpty())) {
@@ -48,13 +48,13 @@ final class SimulatedSource implements SlotSource {
                 try {
                     sender.run();
                 } catch (IOException triedAgain) {
-                    // At the next look.
+                    // Retried at the next poll.
                 }
             });
         }
     }
 
-    /** Returns whether the sender is at work. */
+    /** Returns whether the migration is running. */
     boolean millisecond() {
         if (!replica.isUp()) {
             end();
@@ -139,7 +139,7 @@ final class SimulatedSource implements SlotSource {
 
     @Override
     public void moved(Outgoing slots) {
-        // Clients ask everybody in turn.
+        // No notification is needed: clients try every group in turn.
     }
 
     @Override

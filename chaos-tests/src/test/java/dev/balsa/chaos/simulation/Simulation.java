@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 
-/** Groups that are disturbed and some clients, all from a seed. Owned by one thread. */
+/** Groups under fault injection and some clients, all determined by a seed. Owned by one thread. */
 public final class Simulation {
     private static final int CLIENTS = 4;
     private static final int MILLIS = 1_500;
     private static final int CALM_MILLIS = 400;
-    /** For clients that do not give up, and for slots that move. */
+    /** Allows for clients that keep retrying and for slot migrations. */
     private static final int CALM_MAX_MILLIS = 10_000;
-    /** Until followers have applied the last entry, too. */
+    /** Time for followers to apply the last entry too. */
     private static final int FOLLOWER_MILLIS = 50;
 
     private final Random random;
@@ -26,12 +26,12 @@ public final class Simulation {
     private final Recorder recorder;
     private final List<SimulatedClient> clients = new ArrayList<>();
 
-    /** What else goes on. */
+    /** Additional activity during a run. */
     interface Doings {
-        /** @param busy false: nothing new begins */
+        /** @param busy false if no new work may start */
         default void millisecond(boolean busy) {}
 
-        /** Whether something that has begun is not at its end. */
+        /** Returns whether started work is still in progress. */
         default boolean goOn() {
             return false;
         }
@@ -46,9 +46,9 @@ public final class Simulation {
     }
 
     /**
-     * A whole run of one group.
+     * Performs a complete run with one group.
      *
-     * @param unknown what becomes of writes of unknown outcome; some answers are planted bugs
+     * @param unknown the handling of writes with an unknown outcome; some values are planted bugs
      */
     public static History run(long seed, Path directory, ExecutorService background,
             SimulatedClient.Unknown unknown) {
@@ -62,7 +62,7 @@ public final class Simulation {
         return groups.getFirst().nowMillis();
     }
 
-    /** @return what its clients did and saw: counters, as {@code add} and {@code read} of {@code [key n]} */
+    /** @return the clients' history: {@code add} and {@code read} operations on counters {@code [key n]} */
     History run() {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new SimulatedClient(i, CLIENTS, recorder, random, unknown));
@@ -89,7 +89,7 @@ public final class Simulation {
         }
     }
 
-    /** Everything heals; then each counter is read once more. */
+    /** Heals all faults, then reads each counter once more. */
     private void calm() {
         groups.forEach(SimulatedGroup::heal);
         for (int millis = 0; millis < CALM_MILLIS || millis < CALM_MAX_MILLIS

@@ -26,10 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** {@code -Dbalsa.seeds=N} says how many seeds, {@code -Dbalsa.seed=N} runs one of them alone. */
+/** {@code -Dbalsa.seeds=N} sets the number of seeds; {@code -Dbalsa.seed=N} runs a single seed. */
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("balsa.seeds", 1_000);
-    /** Each takes as long as twenty of the others. */
+    /** Each of these runs takes as long as twenty of the others. */
     private static final int SEEDS_OF_MOVES = Integer.getInteger("balsa.seeds", 150);
 
     /** The seed to replay alone, or null. */
@@ -44,7 +44,7 @@ class SimulationTest {
 
     @BeforeEach
     void say_little() {
-        // Thousands of elections.
+        // Thousands of elections would flood the log.
         node().setLevel(Level.ERROR);
     }
 
@@ -106,7 +106,7 @@ class SimulationTest {
             unknownWithout += unanswered(Simulation.run(seed, directory, background, Unknown.STAYS));
         }
         System.out.println(unknown + " outcomes stayed unknown, " + unknownWithout + " without waiting");
-        // Those of leaders that crashed, or were cut off for long, are left.
+        // Outcomes remain unknown only if the leader crashed or was isolated for long.
         assertThat(unknown).isLessThan(unknownWithout * 3 / 4);
     }
 
@@ -114,7 +114,7 @@ class SimulationTest {
         return history.ops().stream().filter(op -> op.type() == Op.Type.INFO).count();
     }
 
-    /** Clients whose writes are numbered are never left without an answer, and none is done twice. */
+    /** Writes in a client session always get a reply, and none is applied twice. */
     @Test
     void session_writes_have_an_outcome_whatever_happens_to_their_leader() {
         for (long seed = FIRST; seed < FIRST + (ONLY == null ? SEEDS : 1); seed++) {

@@ -1,4 +1,7 @@
-/** Slot groups on a log in memory, in one thread and virtual time: a seed is a run, and the same seed the same run. */
+/**
+ * Deterministic simulation of slot groups on an in-memory log, in one thread and virtual time. The seed determines the
+ * run.
+ */
 @NullMarked
 package dev.balsa.chaos.simulation;
 

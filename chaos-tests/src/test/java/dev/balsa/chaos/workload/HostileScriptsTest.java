@@ -17,7 +17,7 @@ class HostileScriptsTest {
         assertThat(AnyCommand.isUnserved(new Refused("BUSYKEY Target key name already exists."))).isFalse();
     }
 
-    /** A round meets these by chance only, and on three replicas that share a machine. */
+    /** A chaos run reaches these scripts only by chance, and on three replicas that share a machine. */
     @Test
     void each_endless_one_ends_in_a_third_of_the_time_that_a_client_waits(@TempDir Path directory) throws Exception {
         Workload workload = new ScriptsWorkload();

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Large values as a reader sees them. */
+/** Decoding of large values into their pieces. */
 class PieceTest {
     private static byte[] bytes(Piece... pieces) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();

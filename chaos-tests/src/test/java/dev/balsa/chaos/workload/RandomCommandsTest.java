@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What random commands may be. */
+/** Constraints on the generated commands. */
 class RandomCommandsTest {
     private static final int MANY = 40_000;
     private static final Set<String> BLOCKING = Set.of(

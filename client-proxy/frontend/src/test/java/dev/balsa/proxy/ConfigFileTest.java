@@ -75,7 +75,7 @@ class ConfigFileTest {
         return Arguments.parse(arguments).stream().map(line -> line.name() + line.values()).toList();
     }
 
-    /** What redis-server 7.2 makes of them. */
+    /** The expected values are those of redis-server 7.2. */
     @Test
     void a_command_line_is_read_as_redis_reads_it() {
         assertThat(lines(List.of("--maxmemory 700mb", "--save 60 1", "300 10", "--PORT", "1")))
@@ -110,7 +110,7 @@ class ConfigFileTest {
         assertThatThrownBy(() -> ConfigFile.read(file)).hasMessageContaining("includes itself");
     }
 
-    /** A password in Latin-1 is the bytes that its clients send, and one in UTF-8 may be written in hex digits. */
+    /** A Latin-1 password keeps the bytes that its clients send, and a UTF-8 one may be written with hex escapes. */
     @Test
     void bytes_are_taken_as_they_are() throws IOException {
         byte[] latin = "requirepass gr\u00FC\u00DFe".getBytes(StandardCharsets.ISO_8859_1);

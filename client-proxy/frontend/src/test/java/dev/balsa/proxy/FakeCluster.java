@@ -25,15 +25,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A front with fake groups behind it: a plain port, a cluster port, and an administration that tells what it was
- * asked.
+ * A frontend backed by fake groups: a non-cluster port, a cluster port, and an admin handler that echoes its requests.
  */
 public final class FakeCluster implements ClusterView, AutoCloseable {
     public final FrontendSettings settings = new FrontendSettings();
     public final List<FakeGroup> groups = new ArrayList<>();
     public final Frontend frontend;
     public final List<String> leaders = new ArrayList<>();
-    /** Not null: all slots have moved, and this is the way to their leaders. */
+    /** If not null, all slots have moved, and this backend leads to their leaders. */
     public volatile @Nullable FakeGroup onward;
     private final EventLoopGroup loops = RespServer.newLoops(1);
     private final ClusterMap map;

@@ -17,8 +17,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slot group in memory. With a random source it answers late and out of order, as far as a group may: writes and
- * reads that follow writes in order, other reads whenever it likes. Owned by one loop, but for {@link #refuse}.
+ * An in-memory slot group. With a random source it replies late and out of order, within a group's guarantees: writes
+ * and reads that follow writes stay in order, other reads complete at any time. Owned by one event loop, except for
+ * {@link #refuse}.
  */
 public final class FakeGroup implements Backend {
     private final TreeMap<String, String> keys = new TreeMap<>();
@@ -32,7 +33,7 @@ public final class FakeGroup implements Backend {
 
     private record Submitted(Request request, Args args) {}
 
-    /** @param random null: answers at once */
+    /** @param random null to reply immediately */
     public FakeGroup(@Nullable Random random) {
         this.random = random;
     }
@@ -147,7 +148,7 @@ public final class FakeGroup implements Backend {
         out.integer(n);
     }
 
-    /** The keys of the first slot from the cursor's on that has any. */
+    /** Writes the keys of the first non-empty slot at or after the cursor's slot. */
     private void scan(long cursor, RespWriter out) {
         int from = (int) (cursor >>> 33);
         int slot = Slots.COUNT;

@@ -46,7 +46,7 @@ class ProxyConfigTest {
                 .containsEntry("protected-mode", "yes")
                 .containsEntry("tcp-keepalive", "300");
         assertThat(parse("seeds a:1\nbind 127.0.0.1 -::1").own()).containsEntry("protected-mode", "yes");
-        // These served everybody before there was a protected mode.
+        // For compatibility, an explicit non-loopback bind address turns protected mode off.
         assertThat(parse("seeds a:1\nbind 10.0.0.1").own()).containsEntry("protected-mode", "no");
         assertThat(parse("protected-mode yes\nseeds a:1\nbind 10.0.0.1").own()).containsEntry("protected-mode", "yes");
     }

@@ -23,17 +23,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Test;
 
-/** A proxy before three scripted nodes that share what they store and agree on a leader for each of two groups. */
+/** A proxy in front of three scripted nodes that share their data and agree on a leader for each of two groups. */
 class ProxyTest extends ScriptedNodes {
     private final Map<String, String> keys = new ConcurrentHashMap<>();
-    /** By group: which node leads it. */
+    /** The leader of each group. */
     private final AtomicIntegerArray leaders = new AtomicIntegerArray(new int[] {0, 1});
     private final AtomicBoolean stopped = new AtomicBoolean();
     private volatile int hanging = -1;
-    /** The first node that gets this hangs from then on. */
+    /** The first node that receives this request hangs from then on. */
     private volatile String hangsAt = "";
     private volatile boolean refuseConfig;
-    /** So many questions for users get no answer. */
+    /** The number of requests for the users that go unanswered. */
     private final AtomicInteger usersUnanswered = new AtomicInteger();
 
     ProxyTest() {
@@ -271,7 +271,7 @@ class ProxyTest extends ScriptedNodes {
             await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.getFirst().asked.contains("WAIT 2 0"));
             answers(other, "INFO", "$5 node0");
             answers(other, "CONFIG SET maxmemory 1", "+OK");
-            // The node that it waits at is lost: it waits at the next one.
+            // The node on which the client is blocked fails; the client blocks on the next one.
             nodes.getFirst().close();
             await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.get(1).asked.contains("WAIT 2 0"));
             waiting.socket().close();
@@ -286,17 +286,17 @@ class ProxyTest extends ScriptedNodes {
             try (RawClient waiting = new RawClient(proxy.port())) {
                 waiting.send("BLPOP", "a", "0");
                 await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.get(1).asked.contains("BLPOP a 0"));
-                // It is gone without a word, as after a crash.
+                // Reset the connection, as after a crash.
                 waiting.socket().setSoLinger(true, 0);
             }
             await().atMost(20, TimeUnit.SECONDS).until(() -> proxy.frontend().clients().count() == 1);
-            // Both are on their way at once.
+            // Both requests are in flight together.
             other.send("SET a 2\r\nSET a 3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(other.replies(2)).containsOnly("+OK");
         }
     }
 
-    /** In the end: a node that stands still for a second is passed over. */
+    /** Retries until the reply matches, because a node that stalls for a second is skipped. */
     private static void answers(RawClient client, String command, String reply) {
         await().atMost(20, TimeUnit.SECONDS)
                 .untilAsserted(() -> assertThat(client.call(command)).as(command).isEqualTo(reply));

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** CONFIG of TLS at a proxy before a node that has settings of its own, with clients on the JDK's TLS. */
+/** CONFIG of TLS directives at a proxy whose node has its own settings. The clients use the JDK's TLS. */
 @Timeout(60)
 class ProxyTlsTest {
     private static final String REFUSED = " - Unable to update TLS configuration. Check server logs.";
@@ -131,7 +131,7 @@ class ProxyTlsTest {
         return reply[reply.length - 1];
     }
 
-    /** @param identity whose certificate is shown; empty: none */
+    /** @param identity the certificate to present, or empty for none */
     private RawClient connect(String identity) throws IOException {
         Identity shown = identity.isEmpty() ? Identity.NONE
                 : new Identity(file(identity + ".crt").toString(), file(identity + ".key").toString(), "");
@@ -168,7 +168,7 @@ class ProxyTlsTest {
         assertThat(node.asked).noneMatch(asked -> asked.contains("tls-"));
     }
 
-    /** Long before the limit of a handshake. */
+    /** The connection is closed long before the handshake timeout. */
     @Test
     void who_leaves_during_the_handshake_is_let_go_at_once() throws IOException {
         assertThat(turnOn()).isEqualTo("+OK");
@@ -194,7 +194,7 @@ class ProxyTlsTest {
         BigInteger second = serial();
         assertThat(second).isNotEqualTo(first);
         assertThat(before.call("PING")).isEqualTo("+PONG");
-        // Files are looked at as before: of those that are in force now.
+        // Polling for changes continues, on the newly configured files.
         authority.issue(files, "other", List.of());
         Awaitility.await().until(() -> !serial().equals(second));
         assertThat(set("tls-auth-clients no")).isEqualTo("+OK");

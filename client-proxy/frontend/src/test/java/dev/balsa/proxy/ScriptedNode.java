@@ -17,13 +17,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that answers as a test says: the script gets a request's words and returns the reply's text, or one of the
- * constants. PING of a link that has asked for changes is {@code PING OF TRACKING}.
+ * A node whose replies are scripted by the test. The script receives a request's words and returns the reply text or
+ * one of the constants. A PING on a tracking link is passed as {@code PING OF TRACKING}.
  */
 public final class ScriptedNode implements AutoCloseable {
-    /** No reply, ever. */
+    /** Never reply. */
     public static final String SILENCE = "silence";
-    /** Close the connection instead of a reply. */
+    /** Close the connection instead of replying. */
     public static final String CLOSE = "close";
 
     private final ServerSocket server;
@@ -31,7 +31,7 @@ public final class ScriptedNode implements AutoCloseable {
     private final List<Socket> tracking = new CopyOnWriteArrayList<>();
     private final List<Socket> confirmed = new CopyOnWriteArrayList<>();
     private volatile Function<String, String> script;
-    /** Everything that was asked, but for the greeting and PING. */
+    /** All requests received, except the handshake and PING. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
 
     public ScriptedNode(Function<String, String> script) throws IOException {
@@ -48,13 +48,13 @@ public final class ScriptedNode implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** What CLUSTER SLOTS says of slots that it leads. */
+    /** Returns the CLUSTER SLOTS element for a range that this node leads. */
     public String leads(int first, int last) {
         return "*3\r\n:" + first + "\r\n:" + last + "\r\n*3\r\n$9\r\n127.0.0.1\r\n:" + port()
                 + "\r\n$2\r\nid\r\n";
     }
 
-    /** What BALSA MAP says. */
+    /** Returns the reply to BALSA MAP. */
     public static String reply(ClusterMap map) {
         byte[] bytes = ClusterMapCodec.encode(map);
         return "$" + bytes.length + "\r\n" + new String(bytes, StandardCharsets.ISO_8859_1) + "\r\n";
@@ -64,9 +64,9 @@ public final class ScriptedNode implements AutoCloseable {
         script = next;
     }
 
-    /** Closes all connections, and listens on. */
+    /** Closes all connections and keeps listening. */
     public void dropConnections() throws IOException {
-        // Others may be made meanwhile: those stay.
+        // Connections accepted in the meantime stay open.
         for (Socket socket : List.copyOf(sockets)) {
             socket.close();
             forget(socket);
@@ -79,12 +79,12 @@ public final class ScriptedNode implements AutoCloseable {
         confirmed.remove(socket);
     }
 
-    /** Whether a link has asked for changes and has been answered since. */
+    /** Returns whether a link has enabled tracking and has received a reply since. */
     public boolean sendsChanges() {
         return !confirmed.isEmpty();
     }
 
-    /** Tells the links that have asked for changes (BALSA TRACK) that a key has changed; null: whatever there is. */
+    /** Sends an invalidation to the tracking links (BALSA TRACK). A null key invalidates all keys. */
     public void changed(@Nullable String key) throws IOException {
         String keys = key == null ? "_\r\n" : "*1\r\n$" + key.length() + "\r\n" + key + "\r\n";
         for (Socket socket : tracking) {
@@ -136,7 +136,7 @@ public final class ScriptedNode implements AutoCloseable {
                 }
             }
         } catch (IOException _) {
-            // The other side, or the test, has closed it.
+            // Closed by the peer or by the test.
         } finally {
             forget(socket);
         }
@@ -145,7 +145,7 @@ public final class ScriptedNode implements AutoCloseable {
     private boolean answer(Socket socket, String request) throws IOException {
         boolean greeting = request.startsWith("PING") || request.startsWith("SELECT");
         if (request.startsWith("CLIENT SETINFO") || request.startsWith("HELLO") || request.startsWith("AUTH")) {
-            // A front's introduction: no script is about it, but it may be noted.
+            // A frontend's handshake. The script may record it but does not determine the reply.
             var _ = script.apply(request);
             write(socket, "+OK\r\n");
             return true;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Tests of what stands before nodes that answer as the test says. */
+/** Base class for tests of a proxy in front of scripted nodes. */
 public abstract class ScriptedNodes {
     protected final EventLoopGroup loops = RespServer.newLoops(1);
     protected final List<ScriptedNode> nodes = new ArrayList<>();
@@ -21,9 +21,9 @@ public abstract class ScriptedNodes {
     }
 
     /**
-     * What {@link ScriptedNode} takes from a script.
+     * The script of a {@link ScriptedNode}.
      *
-     * @param node from 0 on
+     * @param node the zero-based index of the node
      */
     protected abstract String answer(int node, String request);
 

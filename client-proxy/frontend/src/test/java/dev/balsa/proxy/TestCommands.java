@@ -18,7 +18,7 @@ import java.util.List;
 public final class TestCommands {
     private TestCommands() {}
 
-    /** What COMMAND answers. */
+    /** Returns the reply to COMMAND. */
     public static String reply() {
         RespWriter out = new RespWriter(1024);
         List<CommandSpec> specs = specs();

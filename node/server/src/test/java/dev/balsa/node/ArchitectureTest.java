@@ -22,7 +22,7 @@ import java.nio.file.Files;
 import java.util.Map;
 import java.util.Set;
 
-/** Which package may use which, and what code that runs on every replica must not touch. */
+/** The allowed dependencies between packages, and the APIs that code running on every replica must not use. */
 @AnalyzeClasses(packages = "dev.balsa.node", importOptions = ProductClasses.class)
 class ArchitectureTest {
     @ArchTest

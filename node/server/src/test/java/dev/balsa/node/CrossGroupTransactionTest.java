@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A front that runs a command over several groups ends after each of its steps; the test speaks in its place. Nothing
- * stays on loan, and what was settled takes effect as a whole.
+ * Simulates a frontend that crashes after each step of a cross-group transaction; the test sends its commands. No slot
+ * stays locked, and a committed transaction takes effect atomically.
  */
 @Integration
 class CrossGroupTransactionTest {
@@ -41,7 +41,7 @@ class CrossGroupTransactionTest {
     private LocalNode node;
     private RawClient client;
     private RawClient frontend;
-    /** A key of the first group, which lends, and one of the second, which runs commands. */
+    /** A key of group 0, the participant, and a key of group 1, the coordinator. */
     private String lent;
     private String own;
 
@@ -69,7 +69,7 @@ class CrossGroupTransactionTest {
         return made;
     }
 
-    /** The first half of the slots is the first group's. */
+    /** Group 0 owns the first half of the slots. */
     private static String key(int group) {
         for (int i = 0;; i++) {
             byte[] name = ("k" + i).getBytes(StandardCharsets.US_ASCII);
@@ -95,7 +95,7 @@ class CrossGroupTransactionTest {
         try (RawClient other = client(node.port())) {
             assertThat(other.call("GET " + own)).isEqualTo("$1 2");
             other.send("APPEND", lent, "x");
-            // A value as DUMP has it cannot be sent as words, so it goes.
+            // A DUMP payload cannot be sent as words, so the release deletes the key.
             assertThat(frontend.call("BALSA GROUP 0 BALSA RETURN 1 0 " + lent + " 0 ")).isEqualTo(":1");
             assertThat(other.reply()).isEqualTo(":1");
         }
@@ -106,7 +106,7 @@ class CrossGroupTransactionTest {
     void what_was_locked_and_never_used_comes_back() throws IOException {
         assertThat(prepare(1)).startsWith("*4");
         frontend.close();
-        // Its group asks, and the other one says that it will never run.
+        // The participant queries the coordinator, which aborts the transaction.
         assertThat(value()).isEqualTo("$1 1");
         frontend = client(clusterPort);
         assertThat(commit(1)).startsWith("-VOID");
@@ -178,7 +178,7 @@ class CrossGroupTransactionTest {
             client.close();
             client = client(proxy.port());
             assertThat(client.call("MSET b 1 c 2")).isEqualTo("+OK");
-            // While something else is arriving in a group, the map stays as it is.
+            // The map does not change while a group has another incoming migration.
             assertThat(frontend.call("BALSA GROUP 1 BALSA SLOTIN TAKE 8192-16383 7 1 1 0")).isEqualTo(":8192");
             assertThat(frontend.call("BALSA GROUP 0 BALSA SLOTS ORDER 0-8191 1 3300")).isEqualTo(":1");
             await().atMost(TIMEOUT).until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
@@ -230,7 +230,7 @@ class CrossGroupTransactionTest {
         assertThat(client.call("RENAME {b}large {a}x")).contains("-ERR the value of '{b}large'", "hash tag");
         assertThat(client.call("RENAME {a}large {b}x")).contains("-ERR the value of '{a}large'", "hash tag");
         assertThat(client.call("EXISTS {a}large {b}large {a}x {b}x")).isEqualTo(":2");
-        // These need no value to go anywhere.
+        // These commands transfer no value between groups.
         assertThat(client.call("MSET {a}large 1 {b}large 1")).isEqualTo("+OK");
         assertThat(client.call("RPUSH {b}queue first")).isEqualTo(":1");
         assertThat(client.call("CONFIG SET loan-max-bytes 0")).isEqualTo("+OK");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The TTL of a hash field counts wherever that of a key does. {@code ChangeStreamTest} covers the change stream, and
+ * The TTL of a hash field is honored wherever that of a key is. {@code ChangeStreamTest} covers the change stream, and
  * {@code BackupCommandTest} the restore.
  */
 @Integration

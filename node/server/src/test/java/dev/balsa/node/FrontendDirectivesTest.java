@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
-/** What a node's configuration says about clients counts from the start on, and when CONFIG SET changes it. */
+/** A node's client directives take effect at startup and when CONFIG SET changes them. */
 class FrontendDirectivesTest {
     private static final Map<String, ToLongFunction<FrontendSettings>> NUMBERS = Map.of(
             "maxclients", FrontendSettings::maxclients,
@@ -41,7 +41,7 @@ class FrontendDirectivesTest {
         });
     }
 
-    /** Not the default of any. */
+    /** Returns a value that is not the default of any directive. */
     private static String first(String name) {
         return name.equals("client-query-buffer-limit") ? "2000000" : "77";
     }

@@ -31,9 +31,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A hundred nodes and a thousand groups of three, in virtual time: what nodes know of each other, by the product's own
- * classes, and what it costs. Groups are not run: a replica knows its leader and its slots at once. A message takes a
- * millisecond, and a node sends a gigabit a second. Prints the figures of docs/performance.md.
+ * Simulates a hundred nodes and a thousand three-member groups in virtual time, to measure how the production classes
+ * spread topology changes and at what cost. The groups do not run: a replica knows its leader and slots immediately. A
+ * message takes one millisecond, and a node sends one gigabit per second. Prints the numbers in docs/performance.md.
  */
 class HundredNodesTest {
     private static final int NODES = 100;
@@ -80,7 +80,10 @@ class HundredNodesTest {
         var _ = network.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns how many milliseconds it took; it is looked at every {@code step}. */
+    /**
+     * Advances time until the condition holds, checking every {@code step} milliseconds. Returns the elapsed
+     * milliseconds.
+     */
     private long until(int step, BooleanSupplier done) {
         long began = nowMillis;
         while (!done.getAsBoolean()) {
@@ -198,7 +201,7 @@ class HundredNodesTest {
         assertThat(one).isLessThan(10);
     }
 
-    /** The first group's leader sends the entry to one node after the other, and then that it is committed. */
+    /** The leader of the metadata group sends the entry to each node in turn, and then announces the commit. */
     private void join(ClusterMap map) {
         long began = System.nanoTime();
         ClusterMap next = placed(Placement.joined(map, node(NODES), THREE));

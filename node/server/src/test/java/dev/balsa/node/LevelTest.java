@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A directory of the first version stays one that it can read, until the level is raised. */
+/** A data directory of the first release stays readable by that release until the upgrade is finalized. */
 @Integration
 class LevelTest {
-    /** The only flag of entries that the first version knows. */
+    /** The only entry flag that the first release knows. */
     private static final int FIRST_FLAGS = 1;
     private static final int LEVEL_3_FLAG = 64;
 
@@ -97,7 +97,7 @@ class LevelTest {
         return node;
     }
 
-    /** Of all entries in the log of the first group. */
+    /** Returns the union of the flags of all entries in the log of the metadata group. */
     private int flags() throws IOException {
         int flags = 0;
         try (SegmentLogReader log = SegmentLogReader.open(directory.resolve("g0/log"))) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The words of Redis 8.4 and Valkey 9 move slots. One node leads two groups, so the smaller one gets them. */
+/**
+ * Slot migration with the commands of Redis 8.4 and Valkey 9. One node leads two groups, so the smaller group receives
+ * the slots.
+ */
 @Integration
 class MigrationCommandsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -34,7 +37,7 @@ class MigrationCommandsTest {
         node = LocalNode.start(directory, "--groups", "2", "--cluster-port", "" + clusterPort);
         client = RawClient.connect(clusterPort);
         client.socket().setSoTimeout(60_000);
-        // In the slots 15495 and 3300.
+        // The keys are in slots 15495 and 3300.
         await().atMost(TIMEOUT)
                 .until(() -> client.call("SET a 1").equals("+OK") && client.call("SET b 2").equals("+OK"));
         self = client.call("CLUSTER MYID").substring("$40 ".length());
@@ -65,7 +68,7 @@ class MigrationCommandsTest {
 
     @Test
     void a_task_is_cancelled_and_the_others_go_on() throws IOException {
-        // The target takes nothing while it is full.
+        // The target accepts no data while its memory is full.
         assertThat(client.call("CONFIG SET maxmemory 1")).isEqualTo("+OK");
         String one = client.call("CLUSTER MIGRATION IMPORT 15000 16383").substring("$40 ".length());
         String other = client.call("CLUSTER MIGRATION IMPORT 9000 9999").substring("$40 ".length());
@@ -75,7 +78,7 @@ class MigrationCommandsTest {
         assertThat(client.call("BALSA GROUP 1 BALSA SLOTS SHOW")).endsWith("$1 0 $9 9000-9999");
         assertThat(client.call("CLUSTER MIGRATION STATUS ID " + one)).contains("canceled");
         assertThat(client.call("CLUSTER MIGRATION STATUS ID " + other)).contains("running");
-        // As `balsa cluster cancel` does it.
+        // The command that `balsa cluster cancel` sends.
         assertThat(client.call("BALSA GROUP 1 BALSA SLOTS CANCEL")).doesNotStartWith("-");
         assertThat(client.call("CLUSTER MIGRATION STATUS ID " + other)).contains("canceled");
         assertThat(client.call("CLUSTER CANCELSLOTMIGRATIONS")).isEqualTo("-ERR No migrations ongoing");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A start that is refused changes no file, gives the same answer again, and succeeds once the cause is removed. */
+/** A refused start changes no file, fails the same way when repeated, and succeeds once the cause is removed. */
 @Integration
 class RefusedStartTest {
     private static final int KEYS = 200;
@@ -36,7 +36,7 @@ class RefusedStartTest {
     @TempDir
     static Path root;
 
-    /** Copies the directory of a running node, which is what kill -9 leaves: its logs rely on the journal. */
+    /** Copies the directory of a running node, which equals the state after kill -9: its logs rely on the journal. */
     @BeforeAll
     static void crash() throws Exception {
         LocalNode node = LocalNode.start(root.resolve("running"), OPTIONS.toArray(String[]::new));
@@ -59,7 +59,7 @@ class RefusedStartTest {
                     .isZero();
         }
         node.stop();
-        // The previous release leaves level 2, which has the journal, too.
+        // The previous release leaves cluster version 2, which also has the journal.
         Files.writeString(root.resolve("crashed/level"), "2\n");
     }
 
@@ -98,7 +98,7 @@ class RefusedStartTest {
         return thrown;
     }
 
-    /** Does the damage, or undoes it. */
+    /** Applies or reverts the damage. */
     private static void toggle(Path victim, boolean removes, Path away) throws IOException {
         if (removes) {
             Path _ = Files.exists(victim) ? Files.move(victim, away) : Files.move(away, victim);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What a connection with few rights, or none, gets from a running server. */
+/** The access that a connection with few or no ACL permissions has to a running server. */
 @Integration
 class RestrictedUserTest {
     private final int clusterPort = Ports.free();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A proxy loses its links to nodes, and leaders hand over, and none of its clients hears of it. */
+/** A proxy loses its links to nodes and leadership is transferred, transparently to its clients. */
 @Integration
 class SessionRecoveryTest {
     private static final String HOST = "127.0.0.1";
@@ -65,7 +65,7 @@ class SessionRecoveryTest {
         return client;
     }
 
-    /** Sends writes at once, and has something happen among them. */
+    /** Pipelines writes, and sends another command in the middle of them. */
     private void write(RawClient client, RawClient other, String... meanwhile) throws IOException {
         for (int i = 0; i < PIPELINE; i++) {
             client.send("INCR", "n");
@@ -94,7 +94,7 @@ class SessionRecoveryTest {
         }
     }
 
-    /** Three nodes in one process: what they say to each other is what they say between machines. */
+    /** The three nodes share a process, but exchange the same messages as on separate machines. */
     @Test
     void a_leader_that_hands_over_or_ends_is_a_pause() throws Exception {
         startThree();
@@ -109,7 +109,7 @@ class SessionRecoveryTest {
                 int leads = leader();
                 boolean ends = i % 2 == 1;
                 try (RawClient other = client(clusterPorts.get(leads))) {
-                    // Ended like this it hands nothing over, and tells nobody what became of what was under way.
+                    // This shutdown neither transfers leadership nor reports the outcome of in-flight writes.
                     write(client, other, ends ? "SHUTDOWN NOW NOSAVE FORCE".split(" ", -1) : new String[] {"FAILOVER"});
                 }
                 await().atMost(TIMEOUT).until(() -> leader() != leads || !ends && !handsOver(leads));
@@ -148,7 +148,7 @@ class SessionRecoveryTest {
         await().atMost(TIMEOUT)
                 .until(() -> leader("BALSA GROUP 0 BALSA LEND 1 1 1000 600000 VALUES 0 a").startsWith("*"));
         try (RawClient follower = client(clusterPorts.get((leader() + 1) % 3))) {
-            // Behind this read it knows of the loan.
+            // After this read the follower has applied the prepare.
             assertThat(follower.call("READONLY")).isEqualTo("+OK");
             await().atMost(TIMEOUT).until(() -> follower.call("GET b").equals("$-1"));
             assertThat(follower.call("READWRITE")).isEqualTo("+OK");
@@ -170,7 +170,7 @@ class SessionRecoveryTest {
         }
     }
 
-    /** Asks it once more: a node may have been too busy to take over. Always true. */
+    /** Repeats FAILOVER, because the target may have been too busy to take over. Always returns true. */
     private boolean handsOver(int node) throws IOException {
         try (RawClient other = client(clusterPorts.get(node))) {
             return !other.call("FAILOVER").isEmpty();
@@ -205,7 +205,7 @@ class SessionRecoveryTest {
         return Integer.toString(number);
     }
 
-    /** Which node takes a write. */
+    /** Returns the node that accepts a write. */
     private int leader() {
         return await().atMost(TIMEOUT).until(() -> {
             for (int i = 0; i < clusterPorts.size(); i++) {

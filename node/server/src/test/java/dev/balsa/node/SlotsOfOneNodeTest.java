@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Integration
 class SlotsOfOneNodeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    /** Some milliseconds of a core in the slot of its key. */
+    /** Uses a few milliseconds of CPU in the slot of its key. */
     private static final String WORK = "local n = 0 for i = 1, 3e5 do n = n + i % 7 end return 1";
 
     @TempDir(cleanup = CleanupMode.NEVER)
@@ -57,12 +57,12 @@ class SlotsOfOneNodeTest {
     void a_log_is_applied_again_with_the_slots_that_its_group_had_then(
             @TempDir(cleanup = CleanupMode.NEVER) Path killed) throws Exception {
         assertThat(client.call("EVAL redis.call('SET',KEYS[1],1);redis.call('SET',KEYS[2],2) 2 b c")).isEqualTo("$-1");
-        // It names a key of the other group without saying so, and ends there.
+        // The script accesses an undeclared key of the other group, and fails there.
         assertThat(client.call("EVAL redis.call('SET','a',1);redis.call('SET',KEYS[1],3) 1 {c}not"))
                 .contains("non local");
         assertThat(tool("cluster", "move", "3300", "--to", "1", "--wait", "60")).contains("1 slots are on their way");
         assertThat(tool("cluster", "move", "15495", "--to", "0", "--wait", "60")).contains("1 slots are on their way");
-        // As after a kill: a node that is stopped writes snapshots.
+        // Copy the files to simulate a kill, because a clean shutdown writes snapshots.
         await().atMost(TIMEOUT).until(() -> Files.readString(directory.resolve("map")).contains("15495"));
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
@@ -82,7 +82,7 @@ class SlotsOfOneNodeTest {
                 client.send("SET", "key:" + i, "1");
             }
             assertThat(client.replies(100)).containsOnly("+OK");
-            // The second time one group has all slots, and the other gets its first.
+            // In the second round one group has all slots and the other has none.
             String target = Integer.toString(round);
             CompletableFuture<String> move = CompletableFuture.supplyAsync(
                     () -> tool("cluster", "move", "0-16383", "--to", target, "--wait", "60"));
@@ -123,7 +123,7 @@ class SlotsOfOneNodeTest {
         workUntil(List.of("b", "c", "f", "g", "j", "k"), "slots are moving", "of its slots go to group 1");
     }
 
-    /** Keeps the first group as busy as the machine lets it be, until the balance says one of these. */
+    /** Keeps group 0 as busy as the machine allows, until the balancer's status contains one of the strings. */
     private void workUntil(List<String> keys, String... said) throws IOException {
         long until = System.nanoTime() + TIMEOUT.toNanos();
         String status = "";

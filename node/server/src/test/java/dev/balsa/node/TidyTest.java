@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * House rules that no compiler holds, for every file of the repository. A message says where, which rule, and why there
- * is one.
+ * Checks every file of the repository against project rules that no compiler enforces. Each message gives the location,
+ * the rule and its reason.
  */
 class TidyTest {
     private static final int LINE_COLUMNS_MAX = 120;
@@ -31,7 +31,7 @@ class TidyTest {
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
     private static final Pattern POM_VERSION = Pattern.compile("<version>(?!\\$\\{)[^<]*</version>");
 
-    /** Lines of Java in the whole repository that are wider than they should be; may only shrink. */
+    /** The number of over-wide Java lines in the repository; may only decrease. */
     private static final int WIDE_LINES_MAX = 227;
 
     private final Path root = root();
@@ -72,7 +72,7 @@ class TidyTest {
                 .isLessThanOrEqualTo(WIDE_LINES_MAX);
     }
 
-    /** {@code folder/Class} in Markdown, with an ellipsis for folders between. */
+    /** Matches {@code directory/Class} in Markdown, with an ellipsis for intermediate directories. */
     private static final Pattern NAMED_CLASS = Pattern.compile("`((?:[a-z-]+/(?:…/)?)+[A-Z]\\w+)(?:\\.java)?`");
 
     @Test

@@ -5,11 +5,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
 
-/** The command line, in this process. */
+/** Runs the CLI in this process. */
 final class Tool {
     private Tool() {}
 
-    /** Runs a command for the server at a port of this machine; returns what it has printed. */
+    /** Runs a command against the server on a local port and returns its output. */
     static String at(int port, String... words) {
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);

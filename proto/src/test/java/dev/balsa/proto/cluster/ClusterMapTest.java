@@ -33,7 +33,7 @@ final class ClusterMapTest {
 
     @Test
     void a_group_that_claims_slots_leaves_none_without_a_group() {
-        // It has given 0-99 away, and the other group has not said so yet.
+        // The group has given up 0-99, and the other group has not claimed them yet.
         ClusterMap claimed = MAP.withSlots(3, Slots.parse("150-200"));
         assertThat(claimed.groups()).extracting(group -> Slots.text(group.slotSet()))
                 .containsExactly("0-99,150-200", "100-149");

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The specs that a Redis 7.0 gives out, recorded: what its COMMAND replies in RESP2 and in RESP3. */
+/** Uses the recorded COMMAND replies of Redis 7.0, in RESP2 and RESP3. */
 final class SpecTest {
     private final List<CommandSpec> redis = SpecReply.read(recorded("command-resp2.bin"));
     private final SpecTable table = new SpecTable(redis);
@@ -175,7 +175,7 @@ final class SpecTest {
         return writer.copy();
     }
 
-    /** A name after which the array ends, so that eight bytes cannot be read at once. */
+    /** Returns a name at the very end of its array, so that it cannot be read with one eight-byte load. */
     private static Args atTheEnd(String name) {
         Args args = new Args();
         args.reset(name.getBytes(StandardCharsets.ISO_8859_1));

@@ -99,7 +99,7 @@ final class EntryTest {
         }
     }
 
-    /** A replica that goes on with an entry it understands in part differs from the others. */
+    /** A replica that applied a partly understood entry would diverge from the others. */
     @Test
     void an_entry_says_that_it_has_parts_and_whoever_does_not_know_a_flag_refuses_it() {
         writer.reset();
@@ -183,7 +183,7 @@ final class EntryTest {
         return writer.finish(1, 2).array();
     }
 
-    /** Makes the checksum fit. */
+    /** Recomputes the checksum. */
     private static byte[] seal(byte[] entry) {
         CRC32C checksum = new CRC32C();
         checksum.update(entry, EntryHeader.CHECKED_FROM, entry.length - EntryHeader.CHECKED_FROM);

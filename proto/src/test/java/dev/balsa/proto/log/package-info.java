@@ -1,4 +1,4 @@
-/** Tests of entries of the log. */
+/** Tests of log entries. */
 @NullMarked
 package dev.balsa.proto.log;
 

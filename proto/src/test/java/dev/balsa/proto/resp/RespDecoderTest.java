@@ -108,7 +108,7 @@ final class RespDecoderTest {
 
         assertThat(length).isEqualTo(bytes.length);
         assertThat(args.count()).isEqualTo(arguments);
-        // From the start again each time would be 7168 pieces of half a million arguments: 3.7 billion.
+        // Rescanning from the start each time would cost 7168 pieces times half a million arguments: 3.7 billion steps.
         assertThat((threads.getCurrentThreadCpuTime() - start) / 1_000_000).as("CPU milliseconds").isLessThan(2_000);
     }
 
@@ -127,7 +127,7 @@ final class RespDecoderTest {
         int from = 0;
         int to = 0;
         while (from < bytes.length) {
-            // Each time the request lies in another array, at another place, among other bytes.
+            // Each time the request is in a different array, at a different offset, among different bytes.
             int shift = random.nextInt(10);
             byte[] moved = new byte[shift + to - from + random.nextInt(10)];
             Arrays.fill(moved, (byte) '\r');

@@ -1,4 +1,4 @@
-/** Tests of requests and replies as bytes. */
+/** Tests of the encoding of requests and replies. */
 @NullMarked
 package dev.balsa.proto.resp;
 

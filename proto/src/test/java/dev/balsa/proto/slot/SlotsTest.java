@@ -8,7 +8,7 @@ import dev.balsa.testkit.Seed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The numbers are what CLUSTER KEYSLOT of a Redis 7.0 replies. */
+/** The expected slots are the CLUSTER KEYSLOT replies of Redis 7.0. */
 final class SlotsTest {
     @Test
     void a_key_has_the_slot_that_redis_gives_it() {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine that remembers each 8-byte entry in order. Thread-safe by its monitor. */
+/** A state machine that records each 8-byte entry in order. Thread-safe through its monitor. */
 public final class ListMachine implements StateMachine {
     private final List<Long> values = new ArrayList<>();
     private final List<Long> leaderTerms = new ArrayList<>();
@@ -22,7 +22,7 @@ public final class ListMachine implements StateMachine {
     public volatile boolean withoutMemory;
     public final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    /** A proposal that tells the test how it ended. */
+    /** A proposal that reports its outcome to the test. */
     public interface Applied extends Proposal {
         void applied(long index);
     }

@@ -1,4 +1,4 @@
-/** Tests of what all kinds of groups share, and of the module's shape. */
+/** Tests of the behavior common to all group implementations, and of the module's structure. */
 @NullMarked
 package dev.balsa.raft;
 

@@ -127,7 +127,7 @@ class UsersTest {
         assertThat(users.planSet(LinkSecret.USER, List.of("on"))).isInstanceOf(Plan.Refused.class);
     }
 
-    /** What a user may is the union of what its selectors may, each of them a set of commands and of keys. */
+    /** A user's permissions are the union of its selectors, each of which is a set of commands and keys. */
     @Test
     void selectors_allow_what_a_model_allows_and_survive_being_written_down() {
         long seed = Seed.of(UsersTest.class);
@@ -167,7 +167,7 @@ class UsersTest {
         };
     }
 
-    /** Random rules, and in {@code model} what they allow: command and key. */
+    /** Returns random rules, and adds the command and key pairs that they allow to {@code model}. */
     private static List<String> selector(Random random, Set<String> model) {
         List<String> rules = new ArrayList<>();
         Set<String> commands = new TreeSet<>();
@@ -191,7 +191,7 @@ class UsersTest {
         for (int i = random.nextInt(3); i > 0; i--) {
             patterns.add(PATTERNS[random.nextInt(PATTERNS.length)]);
         }
-        // After ~* nothing may be added.
+        // No pattern may be added after ~*.
         (patterns.contains("*") ? Set.of("*") : patterns).forEach(pattern -> rules.add("~" + pattern));
         for (String command : commands) {
             for (String key : KEYS) {

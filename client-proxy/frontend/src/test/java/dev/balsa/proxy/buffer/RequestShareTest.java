@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Long requests of many clients take turns, and short ones need nobody's leave. */
+/** Large requests of many clients take turns for memory; small requests never wait. */
 class RequestShareTest {
     private static final long MB = 1 << 20;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whom {@code timeout} closes, and how long a client that is to go may take for its last replies. */
+/** The clients that {@code timeout} closes, and the time that a closing client has to read its last replies. */
 @Timeout(60)
 class IdleClientsTest {
     private static final int LARGE_BYTES = 16 << 20;
@@ -31,7 +31,10 @@ class IdleClientsTest {
         cluster.close();
     }
 
-    /** Waits until an idle client of {@code port} was closed twice: whoever was connected before has outlived it. */
+    /**
+     * Waits until two idle clients of {@code port} were closed in turn, so earlier connections have exceeded the
+     * timeout.
+     */
     private static void outlive(int port) throws IOException {
         for (int i = 0; i < 2; i++) {
             try (RawClient idle = new RawClient(port)) {
@@ -84,10 +87,10 @@ class IdleClientsTest {
             long answered = System.nanoTime();
             request.loop().execute(() -> request.reply(reply, 0, reply.length));
             assertThat(waiting.reply()).isEqualTo("$1 x");
-            // Longer than a look at all connections, and shorter than the time after which it is idle.
+            // Longer than one sweep over all connections, and shorter than the idle timeout.
             await().pollDelay(1, TimeUnit.SECONDS).until(() -> true);
             String alive = ping(waiting);
-            // It is idle by now where the machine has stood still.
+            // If the machine has stalled, the client has timed out by now.
             if (System.nanoTime() - answered < TimeUnit.SECONDS.toNanos(4)) {
                 assertThat(alive).isEqualTo("+PONG");
             }
@@ -95,7 +98,7 @@ class IdleClientsTest {
         }
     }
 
-    /** It takes a part of its last reply every two seconds, six seconds long. */
+    /** The client reads part of its last reply every two seconds, for six seconds. */
     @Test
     void a_slow_reader_gets_everything_before_it_is_closed() throws IOException {
         int port = cluster.listen(Mode.PLAIN);

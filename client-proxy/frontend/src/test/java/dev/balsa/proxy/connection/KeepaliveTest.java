@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** {@code tcp-keepalive}, as the system has it for accepted connections. */
+/** The socket options that {@code tcp-keepalive} sets on accepted connections. */
 class KeepaliveTest {
     private final FakeCluster cluster = new FakeCluster(1, null);
 
@@ -38,7 +38,7 @@ class KeepaliveTest {
         return values;
     }
 
-    /** What a new connection to {@code port} has. */
+    /** Returns the socket options of a new connection to {@code port}. */
     private List<Object> ofNewClient(int port, List<ChannelOption<?>> names) throws IOException {
         try (RawClient client = new RawClient(port)) {
             long id = Long.parseLong(client.call("CLIENT ID").substring(1));

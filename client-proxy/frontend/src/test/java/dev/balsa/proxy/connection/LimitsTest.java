@@ -99,7 +99,7 @@ class LimitsTest {
 
     @Test
     void when_all_take_too_much_memory_the_largest_is_closed_and_not_one_that_asked_to_stay() throws IOException {
-        // A buffer may be twice as large as what is in it: the one that stays is not too much, both are.
+        // A buffer may be twice the size of its content. The NO-EVICT client alone is within the limit; both exceed it.
         cluster.settings.clientsMaxBytes(1_900_000);
         int port = cluster.listen(Mode.PLAIN);
         String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5000000\r\n";
@@ -111,7 +111,7 @@ class LimitsTest {
             try {
                 large.send(bytes(begun + "x".repeat(1_400_000)));
             } catch (SocketException e) {
-                // Closed before all had come.
+                // Closed before everything was sent.
             }
             assertThat(large.isClosedByServer()).isTrue();
             assertThat(small.call("PING")).isEqualTo("+PONG");
@@ -234,7 +234,7 @@ class LimitsTest {
             good.send("SET", "a", "2");
             await().atMost(20, TimeUnit.SECONDS).until(() -> taken.size() == 2);
             byte[] ok = bytes("+OK\r\n");
-            // In one turn of the loop, so that both replies leave at its end.
+            // Reply in one event loop iteration, so that both replies are flushed at its end.
             cluster.loops().next().execute(() -> taken.forEach(request -> request.reply(ok, 0, ok.length)));
             assertThat(good.reply()).isEqualTo("+OK");
             assertThat(good.call("PING")).isEqualTo("+PONG");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
 /**
- * Clients that write everything before they read the first reply. None of these fits into the buffers of the system.
+ * Clients that write a whole pipeline before reading the first reply. No pipeline here fits into the socket buffers.
  */
 @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
 class LongPipelineTest {
@@ -37,7 +37,7 @@ class LongPipelineTest {
 
     @BeforeEach
     void noLimit() {
-        // As nodes have it: clients are held up, not cut off.
+        // As on nodes: clients get backpressure and are not disconnected.
         cluster.settings.outputLimit(0, 0, 0);
     }
 
@@ -137,7 +137,7 @@ class LongPipelineTest {
                         bad.getOutputStream().write(gets);
                     }
                 } catch (IOException expected) {
-                    // It was cut off.
+                    // The client was disconnected.
                 }
             });
             await().atMost(40, TimeUnit.SECONDS).until(() -> cluster.frontend.stats().outputLimitDisconnections() == 1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
-/** Clients with long requests, when there is little memory for these. */
+/** Clients with large requests when request memory is scarce. */
 @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
 class LongRequestsTest {
     private static final int LONG_BYTES = 5 << 20;
@@ -38,7 +38,7 @@ class LongRequestsTest {
     private void takeAll() {
         for (int piece = 1 << 20; piece > 1 << 10; piece >>= 1) {
             while (memory().take(piece)) {
-                // Less is left each time.
+                // Each iteration takes more of the remaining memory.
             }
         }
     }

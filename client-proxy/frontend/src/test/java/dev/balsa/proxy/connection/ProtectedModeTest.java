@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that come from an address of this machine that is not its own to itself, as those of others do. */
+/** Clients that connect from a non-loopback address of this machine, and so appear to be remote. */
 @Integration
 class ProtectedModeTest {
     private final FakeCluster cluster = new FakeCluster(1, null);

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Several connections of both protocol versions subscribe, publish and ask at random, here and at a redis-server: after
- * every step each connection has got the same. The seed is printed; -Dbalsa.seed=... replays it.
+ * Several RESP2 and RESP3 connections subscribe, publish and query at random, against Balsa and a redis-server. After
+ * every step the corresponding connections have received the same output. The seed is printed; -Dbalsa.seed=... replays
+ * it.
  */
 @Integration
 class PubSubDifferentialTest {
@@ -62,17 +63,17 @@ class PubSubDifferentialTest {
         }
     }
 
-    /** Sends the words on one connection of each server; then every connection shows what it has got. */
+    /** Sends the command on one connection of each server, then compares the output of all connections. */
     private void compare(int connection, String[] words) throws IOException {
         ours.get(connection).send(words);
         theirs.get(connection).send(words);
         for (int i = 0; i < CONNECTIONS; i++) {
-            // Its own first: then all messages have left.
+            // Start with the sender: after its reply, all messages have been sent.
             int at = (connection + i) % CONNECTIONS;
             String token = "token" + tokens++;
             List<String> here = until(ours.get(at), token);
             List<String> there = until(theirs.get(at), token);
-            // Redis 7.2 sends a client's own message after the reply to PUBLISH, 7.0 before; tables have no order.
+            // Redis 7.2 sends a client's own message after the reply to PUBLISH, 7.0 before; hash tables are unordered.
             Collections.sort(here);
             Collections.sort(there);
             assertThat(here).as("step %d, connection %d after %s", tokens, at, String.join(" ", words))

@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Channels on one process. {@link PubSubDifferentialTest} compares replies with Redis; here is what it cannot. */
+/** Pub/Sub within one process. Covers the cases that {@link PubSubDifferentialTest} cannot compare with Redis. */
 class PubSubTest {
     private final FakeCluster cluster = new FakeCluster(3, null);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The client that everybody has. */
+/** Tests with the real redis-cli. */
 @Integration
 class RedisCliTest {
 

@@ -90,7 +90,7 @@ class RespServerTest {
         }
     }
 
-    /** One random command, executed on the model too. */
+    /** Returns a random command and applies it to the model. */
     private static byte[] step(Random random, Map<String, String> model, List<String> expected) {
         String key = "key" + random.nextInt(6);
         String other = "key" + random.nextInt(6);

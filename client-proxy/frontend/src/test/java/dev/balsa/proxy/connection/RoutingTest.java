@@ -187,7 +187,7 @@ class RoutingTest {
                 return true;
             };
             assertThat(client.call("SET b 1")).isEqualTo("-MOVED 3300 10.0.0.8:7379");
-            // Between two leaders a client waits.
+            // A client waits while the group has no leader.
             group(1).refuse = (request, args) -> {
                 cluster.leaders.set(0, "");
                 request.notExecuted(new Refusal.NotLeader(""), args);
@@ -311,7 +311,7 @@ class RoutingTest {
             client.send("MSET", "a", "1", "b", "1");
             client.send("MSET", "a", "2", "b", "2");
             client.send("DEL", "a", "c");
-            // Group 3 has all three at once, none answered yet.
+            // Group 3 has received all three requests and answered none.
             await().atMost(20, TimeUnit.SECONDS).until(() -> later.size() == 3);
             client.send("MGET", "b", "a", "c");
             await().atMost(20, TimeUnit.SECONDS).until(() -> later.size() == 4);
@@ -339,7 +339,7 @@ class RoutingTest {
         AtomicInteger seen = refuseFirst(1);
         List<Runnable> later = hold(group(1));
         try (RawClient client = connect(Mode.PLAIN)) {
-            // The part of group 1 is on its way before that of group 3 is refused.
+            // The part for group 1 is in flight before the part for group 3 is refused.
             client.send("MSET", "b", "1", "a", "1");
             await().atMost(20, TimeUnit.SECONDS).until(() -> later.size() == 1 && seen.get() == 1);
             later.forEach(r -> cluster.loops().next().execute(r));
@@ -428,9 +428,9 @@ class RoutingTest {
         }
     }
 
-    // -- what groups do ---------------------------------------------------------------------------------------------
+    // -- behavior of the groups -------------------------------------------------------------------------------------
 
-    /** Group 3 refuses so many requests. @return how many have come */
+    /** Makes group 3 refuse the first {@code count} requests. Returns a counter of the requests received. */
     private AtomicInteger refuseFirst(int count) {
         AtomicInteger seen = new AtomicInteger();
         group(3).refuse = (request, args) -> {
@@ -443,7 +443,7 @@ class RoutingTest {
         return seen;
     }
 
-    /** Group 3 does not answer the first request until the refusal is run that is returned. */
+    /** Makes group 3 hold the first request until the returned refusal is run. */
     private List<Runnable> holdFirst() {
         AtomicInteger held = new AtomicInteger();
         List<Runnable> refusals = new CopyOnWriteArrayList<>();
@@ -458,7 +458,7 @@ class RoutingTest {
         return refusals;
     }
 
-    /** The group does nothing until what is returned is run. */
+    /** Makes the group hold all requests until the returned tasks are run. */
     private static List<Runnable> hold(FakeGroup group) {
         List<Runnable> later = new CopyOnWriteArrayList<>();
         group.refuse = (request, args) -> {

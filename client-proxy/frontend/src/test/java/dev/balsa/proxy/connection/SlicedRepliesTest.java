@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Replies that come in parts: nothing comes between the parts. STRLEN is answered so here, by the test. */
+/** Nothing may be interleaved with a reply that is sent in parts. The test answers STRLEN in parts. */
 class SlicedRepliesTest {
     private final FakeCluster cluster = new FakeCluster(1, null);
     private final BlockingQueue<Begun> begun = new LinkedBlockingQueue<>();
@@ -52,7 +52,7 @@ class SlicedRepliesTest {
             request.reply(bytes, 0, bytes.length);
         }
 
-        /** All that the client's loop was told before has been done. */
+        /** Waits until all tasks already submitted to the client's event loop have run. */
         void settled() {
             request.loop().submit(() -> {}).syncUninterruptibly();
         }
@@ -100,7 +100,7 @@ class SlicedRepliesTest {
         }
     }
 
-    /** It is submitted again when nothing is in flight, and so not before the reply in parts behind it is complete. */
+    /** A refused request is retried when nothing is in flight, so only after the later reply in parts is complete. */
     @Test
     void a_refused_request_and_a_long_reply_behind_it_do_not_wait_for_each_other() throws Exception {
         CompletableFuture<Runnable> refusal = new CompletableFuture<>();
@@ -181,7 +181,7 @@ class SlicedRepliesTest {
             assertThatThrownBy(client::reply).isInstanceOf(IOException.class);
             one.part("$1\r\n");
             assertThat(one.received()).isEqualTo("cancel");
-            // One that was sent before it heard of that harms nobody.
+            // A part sent before the cancellation arrived is harmless.
             one.last("b\r\n");
             assertThat(killer.call("PING")).isEqualTo("+PONG");
         }

@@ -54,7 +54,7 @@ class ConsoleTest {
         public void write(MetricsText text) {}
     }
 
-    /** The bytes that came. */
+    /** Records the received bytes. */
     private static final class Recorded implements WebSocket.Listener {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -166,7 +166,7 @@ class ConsoleTest {
                 .header("accept-encoding", "gzip, br").build(), HttpResponse.BodyHandlers.ofByteArray());
     }
 
-    /** What the page names and what that names, so that nothing is missing, and nothing is large. */
+    /** Follows the page's references transitively to check that no file is missing or large. */
     @Test
     void the_whole_page_is_there_and_small() throws Exception {
         HttpResponse<byte[]> page = get("/");
@@ -180,7 +180,7 @@ class ConsoleTest {
                 assertThat(answer.statusCode()).as(file.toString()).isEqualTo(200);
                 bytes += answer.body().length;
                 if (file.toString().endsWith(".js")) {
-                    // Else the browser learns of it late, from another one.
+                    // Otherwise the browser discovers the module late, through another module's import.
                     assertThat(SOURCE.resolve("index.html")).content()
                             .contains("\"" + SOURCE.relativize(file) + "\"");
                 }

@@ -43,7 +43,7 @@ class HttpPortTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private HttpPort http;
 
-    /** Says what it is told to. */
+    /** A source whose values the test controls. */
     private static final class Reported implements MetricsSource {
         private final AtomicInteger written = new AtomicInteger();
         private volatile @Nullable String unready;

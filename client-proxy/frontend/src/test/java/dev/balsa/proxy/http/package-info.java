@@ -1,4 +1,4 @@
-/** Tests of the port for probes and metrics. */
+/** Tests of the HTTP port for probes and metrics. */
 @NullMarked
 package dev.balsa.proxy.http;
 

@@ -17,7 +17,7 @@ class FreeHeapTest {
         for (long bytes = 0; bytes < most / 2; bytes += BLOCK_BYTES) {
             used.add(new byte[BLOCK_BYTES]);
         }
-        // Moves all of it among the old objects.
+        // Promotes all of it to the old generation.
         System.gc();
         assertThat(FreeHeap.has(most / 16)).isFalse();
         assertThat(used).isNotEmpty();

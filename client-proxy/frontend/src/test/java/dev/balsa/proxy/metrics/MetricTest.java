@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What one row says to INFO and to Prometheus. */
+/** The output of one metric in INFO and in the Prometheus format. */
 class MetricTest {
     private static InfoName<Long> info(String field) {
         return new InfoName<>("Stats", field);

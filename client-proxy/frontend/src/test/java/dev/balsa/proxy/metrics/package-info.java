@@ -1,4 +1,4 @@
-/** Tests of figures and of how they are written. */
+/** Tests of metrics and their output formats. */
 @NullMarked
 package dev.balsa.proxy.metrics;
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two processes that are told {@code no}, {@code optional} or {@code yes}: do they speak to each other, and how? */
+/**
+ * Checks whether, and with which transport, two processes configured as {@code no}, {@code optional} or {@code yes}
+ * connect to each other.
+ */
 @Timeout(60)
 class TlsLinksTest {
     private static final String REFUSED = "refused";
@@ -60,7 +63,7 @@ class TlsLinksTest {
         return files.resolve(name).toString();
     }
 
-    /** Answers each word with how it came: {@code clear} or {@code tls}. */
+    /** Starts a server that answers each word with the transport it arrived on: {@code clear} or {@code tls}. */
     private int listen(String mode, int port) {
         TlsLinks links = TlsLinks.of(mode, tls);
         if (server != null) {
@@ -86,7 +89,7 @@ class TlsLinksTest {
             boolean known = bytes.toString(StandardCharsets.US_ASCII).startsWith("hello");
             bytes.release();
             if (!known) {
-                // As a port does that understands nothing of it.
+                // Behave like a port that does not understand the input.
                 var _ = ctx.close();
                 return;
             }
@@ -100,7 +103,7 @@ class TlsLinksTest {
         }
     }
 
-    /** One attempt of a process whose links are these: how it was spoken to, or that it was refused. */
+    /** Makes one connection attempt with these links. Returns the transport used, or that the attempt was refused. */
     private String attempt(@Nullable TlsLinks links, int port) throws Exception {
         CompletableFuture<String> answer = new CompletableFuture<>();
         new Bootstrap().group(loops).channel(IoTransport.of(loops).connected()).handler(new ChannelInitializer<>() {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ports that speak TLS, with clients on JDK's own. */
+/** TLS ports, with clients that use the JDK's TLS. */
 @Timeout(120)
 class TlsTest {
     private static final Duration DAY = Duration.ofDays(1);
@@ -46,7 +46,7 @@ class TlsTest {
     private final List<RawClient> clients = new ArrayList<>();
     private final FakeCluster cluster = new FakeCluster(1, null);
     private final Tls tls = new Tls();
-    /** Long: the first handshake of a process takes its time. */
+    /** Generous, because the first handshake of a process is slow. */
     private int handshakeMillis = 20_000;
 
     @BeforeEach
@@ -84,7 +84,7 @@ class TlsTest {
         return cluster.listen(mode, tls);
     }
 
-    /** @param identity where its certificate is, {@code strangers/client} say; null: it shows none */
+    /** @param identity the path of the certificate, such as {@code strangers/client}, or null to present none */
     private RawClient connect(int port, @Nullable String identity, String trusted) throws IOException {
         Identity shown = identity == null ? Identity.NONE
                 : new Identity(file(identity + ".crt"), file(identity + ".key"), "");
@@ -102,7 +102,7 @@ class TlsTest {
     }
 
     private void assertRefused(int port, @Nullable String identity) {
-        // By TLSv1.3 a client takes the handshake for done before the server has seen its certificate.
+        // In TLSv1.3 the client completes its handshake before the server has verified its certificate.
         assertThatThrownBy(() -> connect(port, identity, "ca.crt").call("PING")).isInstanceOf(IOException.class);
     }
 
@@ -146,7 +146,7 @@ class TlsTest {
         }
     }
 
-    /** More than the buffers of the system and the window for unread replies take. */
+    /** The pipeline exceeds the socket buffers and the window for unread replies. */
     @Test
     @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
     void a_pipeline_that_is_written_before_it_is_read_is_answered() throws IOException {
@@ -190,7 +190,7 @@ class TlsTest {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoTimeout(10_000);
                 socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-                // At most an alert of TLS.
+                // At most a TLS alert.
                 byte[] answer = socket.getInputStream().readAllBytes();
                 assertThat(answer.length).isLessThan(16);
                 assertThat(new String(answer, StandardCharsets.ISO_8859_1)).doesNotContain("PONG", "ERR", "HTTP");
@@ -243,7 +243,7 @@ class TlsTest {
         authority.issue(files, "node", List.of("localhost"));
         Awaitility.await().until(() -> !serialOf(connect(port)).equals(first));
         assertThat(before.call("PING")).isEqualTo("+PONG");
-        // As a volume of Kubernetes does it: another directory behind the same name.
+        // As in a Kubernetes volume: files from another directory appear under the same names.
         BigInteger second = serialOf(connect(port));
         Path next = Files.createDirectory(files.resolve("next"));
         authority.issue(next, "node", List.of("localhost"));
@@ -273,7 +273,7 @@ class TlsTest {
         for (String broken : List.of("hello", Files.readString(files.resolve("client.key")))) {
             Files.writeString(files.resolve("node.key"), broken);
             long changed = System.nanoTime();
-            // Longer than the files are looked at twice.
+            // Longer than two polls of the files.
             Awaitility.await().until(() -> System.nanoTime() - changed > 200_000_000L);
             assertThat(serialOf(connect(port))).isEqualTo(first);
         }

@@ -24,16 +24,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * News of a change and the reply that it makes void come by different ways. Whatever the order, and whoever leads, a
- * client that has read hears of the next change; also a client that puts a reply away only after the news that came
- * behind it.
+ * An invalidation and the reply that it invalidates arrive by different paths. In any order and with any leader, a
+ * client that has read a key is notified of its next change. This includes a client that caches a reply only after it
+ * has processed the invalidation that followed it.
  */
 class LateNewsTest extends ScriptedNodes {
     private static final String KEY_CHANGED = ">2 $10 invalidate *1 $1 k";
     private static final String ALL_CHANGED = ">2 $10 invalidate _";
 
     private volatile int leader;
-    /** A node that does not answer what comes over the link of changes. */
+    /** A node that does not answer requests on the tracking link. */
     private volatile int silent = -1;
     private volatile boolean holdsReads;
 
@@ -72,13 +72,13 @@ class LateNewsTest extends ScriptedNodes {
         RawClient client = new RawClient(proxy.port());
         assertThat(client.call("HELLO 3")).startsWith("%");
         assertThat(client.call("CLIENT TRACKING ON" + String.join(" ", options))).isEqualTo("+OK");
-        // No client waits for nodes for ever.
+        // CLIENT TRACKING waits for the nodes only for a limited time.
         await().atMost(20, TimeUnit.SECONDS).until(() -> IntStream.range(0, nodes.size())
                 .allMatch(i -> i == silent || nodes.get(i).sendsChanges()));
         client.send("PING");
         String next = client.reply();
         while (!next.equals("+PONG")) {
-            // One that was heard only after the client had waited long enough.
+            // Caused by a node that responded only after that wait had timed out.
             assertThat(next).isEqualTo(ALL_CHANGED);
             next = client.reply();
         }
@@ -95,14 +95,14 @@ class LateNewsTest extends ScriptedNodes {
             client.call("CLIENT TRACKING ON");
             client.send("GET", "k");
             Request read = held.take();
-            // Of a change whose value the read finds: the front hears of it late, because its loop had other things to
-            // do.
+            // The invalidation of a change that the read already sees. It arrives late because the frontend's event
+            // loop was busy.
             changed(cluster);
             read.reply("$1\r\nv\r\n".getBytes(StandardCharsets.US_ASCII), 0, 7);
             assertThat(client.replies(2)).containsExactly("$1 v", KEY_CHANGED);
             changed(cluster);
             assertThat(client.reply()).isEqualTo(KEY_CHANGED);
-            // Now it is known that nothing is kept.
+            // The frontend knows by now that the client has nothing cached.
             changed(cluster);
             assertThat(client.call("PING")).isEqualTo("+PONG");
         }
@@ -116,7 +116,7 @@ class LateNewsTest extends ScriptedNodes {
     @Test
     void however_many_late_changes_come_the_next_one_is_reported() throws Exception {
         try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
-            // Nothing shows that a change is later than the read.
+            // The proxy cannot confirm that a change is later than the read.
             silent = 0;
             assertThat(client.call("GET k")).isEqualTo("$1 v");
             for (int i = 0; i < 4; i++) {
@@ -148,7 +148,7 @@ class LateNewsTest extends ScriptedNodes {
         silent = 1;
         try (Proxy proxy = proxy(); RawClient client = tracking(proxy)) {
             assertThat(client.call("GET k")).isEqualTo("$1 v");
-            // It comes to lead and changes the key, and nobody here hears of it.
+            // The node becomes the leader and changes the key, and the proxy receives no invalidation.
             leader = 1;
             silent = -1;
             nodes.get(1).dropConnections();

@@ -1,4 +1,4 @@
-/** Tests of what clients hear that keep copies. */
+/** Tests of invalidation messages for client-side caching. */
 @NullMarked
 package dev.balsa.proxy.tracking;
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class NodeLinkTest {
-    /** Takes a node for gone only when its connection is, however long the machine stands still. */
+    /** Considers a node down only when its connection closes, however long the machine stalls. */
     private static final UpstreamSettings CALM =
             new UpstreamSettings(() -> "", null, 1 << 20, 20_000, 20, 20_000, 60_000, 100);
     private static final UpstreamSettings QUICK =
@@ -154,7 +154,7 @@ class NodeLinkTest {
 
     @Test
     void a_node_that_cannot_be_reached_refuses_everything() throws Exception {
-        // A port that is taken, so that no other test listens there, and has no listener.
+        // Bind a port without listening on it, so that no other test can listen there.
         try (Socket gone = new Socket()) {
             gone.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String address = "127.0.0.1:" + gone.getLocalPort();
@@ -167,7 +167,7 @@ class NodeLinkTest {
 
     @Test
     void what_no_socket_is_left_for_is_refused() {
-        // There is no socket for such a loop, as there is none for any when too many files are open.
+        // This event loop cannot create sockets, which simulates running out of file descriptors.
         EventLoop without = new DefaultEventLoop();
         try {
             var answer = new Upstreams(CALM, leaders).ask(without, "127.0.0.1:1", Args.of("PING"));
@@ -314,7 +314,7 @@ class NodeLinkTest {
         })) {
             Asked read = new Asked(spec("get", CommandFlag.READONLY, 1), "GET a", 3);
             assertThat(read.on(group(node.address(), CALM.withSecret("secret"))).outcome()).isEqualTo("_");
-            // Another link asks whether the node lives if the answer takes long.
+            // If the reply is slow, another link probes whether the node is alive.
             assertThat(greeted).containsSubsequence("HELLO 3 AUTH balsa front " + proof, "SELECT 3",
                     "CLIENT SETINFO LIB-NAME balsa-front", "PING", "GET a");
         }
@@ -375,7 +375,7 @@ class NodeLinkTest {
         }
     }
 
-    /** A request that notes its answer as text. */
+    /** A request that records its reply as text. */
     private class Asked extends FakeRequest {
         final Args args;
         final int database;
@@ -398,7 +398,7 @@ class NodeLinkTest {
             return this;
         }
 
-        /** Takes the first part, and the others only after {@link #readOn}. */
+        /** Accepts the first part, and the others only after {@link #readOn}. */
         Asked late() {
             late = true;
             return this;

@@ -9,20 +9,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of a client that speaks RESP2 and has selected no database. Whatever becomes of it is told as one text;
- * a test overrides what it wants to know more of.
+ * A command of a RESP2 client that has selected no database. Every outcome is reported as one string; a test overrides
+ * the callbacks for which it needs more detail.
  */
 public abstract class FakeRequest implements Request {
     private final EventLoop loop;
     private final CommandSpec spec;
 
-    /** @param spec of a command that there is */
+    /** @param spec the spec of an existing command */
     protected FakeRequest(EventLoop loop, @Nullable CommandSpec spec) {
         this.loop = loop;
         this.spec = Objects.requireNonNull(spec);
     }
 
-    /** @param outcome the reply with blanks for CR LF, {@code not executed} or {@code unknown} */
+    /** @param outcome the reply with spaces for CR LF, {@code not executed} or {@code unknown} */
     protected abstract void ended(String outcome);
 
     protected static String text(byte[] bytes, int offset, int length) {

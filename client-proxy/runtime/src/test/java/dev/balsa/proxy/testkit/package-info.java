@@ -1,4 +1,4 @@
-/** What tests of this module and of those above put around a backend. */
+/** Fixtures for testing a backend, used by this module and by those that depend on it. */
 @NullMarked
 package dev.balsa.proxy.testkit;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What files may hold, and what is said of those that cannot be used. */
+/** The accepted formats of TLS files, and the errors for unusable ones. */
 class TlsConfigTest {
 
     @TempDir
@@ -118,7 +118,7 @@ class TlsConfigTest {
     @Integration
     @Test
     void keys_are_read_in_every_form_that_openssl_writes() throws Exception {
-        // The first form is written on request only by those that have another.
+        // Only OpenSSL 3 has the option for the first format; earlier versions write it by default.
         Prerequisites.require(openssl(List.of("version")).startsWith("OpenSSL 3"), "OpenSSL 3");
         for (List<String> key : List.of(
                 List.of("genrsa", "-traditional", "2048"),

@@ -42,7 +42,7 @@ final class PlacementTest {
         return Placement.zones(map, zones, _ -> true);
     }
 
-    /** Replicas of each node, without those of the first group. */
+    /** Returns the number of replicas on each node, excluding the metadata group. */
     private static Map<String, Integer> counts(ClusterMap map) {
         Map<String, Integer> counts = new TreeMap<>();
         map.nodes().forEach(node -> counts.put(node.id(), 0));
@@ -127,7 +127,7 @@ final class PlacementTest {
         }
     }
 
-    /** How many replicas have to be copied. */
+    /** Returns the number of replicas that have to be copied. */
     private static int moved(ClusterMap from, ClusterMap to) {
         int moved = 0;
         for (int i = 1; i < to.groups().size(); i++) {

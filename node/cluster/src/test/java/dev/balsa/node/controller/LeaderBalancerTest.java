@@ -85,7 +85,7 @@ class LeaderBalancerTest {
             pass(1_000);
             if (moves.size() > before) {
                 times.add(now);
-                // It is elected here again at once.
+                // This node is re-elected immediately.
                 first.succeed();
                 first.leads = true;
                 first.term++;

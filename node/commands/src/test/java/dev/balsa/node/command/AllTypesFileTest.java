@@ -26,11 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Files with values of every type, small and large, go between us and a redis-server 7.0; what both hold is compared by
- * commands that read. The seed is printed and a failure is replayed with -Dbalsa.seed=...
+ * Exchanges RDB files with small and large values of every type between Balsa and a redis-server 7.0, and compares the
+ * contents with read commands. The seed is printed; -Dbalsa.seed=... replays a failure.
  *
- * <p>Read in a way that hides what differs by version or layout: scores as numbers, members and fields in order of
- * their bytes, groups of streams without what only 7.2 tells of them.
+ * <p>The contents are normalized to hide differences of version and layout: scores are read as numbers, members and
+ * fields are sorted by their bytes, and consumer groups omit the fields that only 7.2 reports.
  */
 @Integration
 class AllTypesFileTest {
@@ -94,8 +94,9 @@ class AllTypesFileTest {
     }
 
     /**
-     * Our DUMP of every value, restored in Redis, has there the DUMP that Redis has of its own, to the byte; but for
-     * hash tables, whose order is that of their making, and packed scores, which 7.0 writes with 17 digits.
+     * Balsa's DUMP of every value, restored in Redis and dumped again, must equal Redis' own DUMP byte for byte. The
+     * exceptions are hash tables, whose order depends on their history, and scores in listpacks, which 7.0 writes with
+     * 17 digits.
      */
     private void compareDumps(EngineServer ours, RedisConnection redis) throws IOException {
         for (int database = 1; database >= 0; database--) {
@@ -106,7 +107,7 @@ class AllTypesFileTest {
                 String at = "seed " + seed + ", key " + key;
                 String our = ((Reply.Bulk) ours.call("DUMP", key)).bytes();
                 String their = ((Reply.Bulk) redis.call("DUMP", key)).bytes();
-                // Restored as well, for what a value shrank from is forgotten by that.
+                // Restore Redis' own payload too, because that discards the encoding that a value had before it shrank.
                 for (List<String> each : List.of(List.of("moved", our), List.of("theirs", their))) {
                     Reply done = redis.call("RESTORE", each.getFirst(), "0", each.getLast(), "REPLACE");
                     assertThat(done).as(at).isEqualTo(new Reply.Status("OK"));
@@ -115,7 +116,7 @@ class AllTypesFileTest {
                 assertThat(redis.call("OBJECT", "ENCODING", "moved").shown()).as(at).isEqualTo(encoding);
                 assertThat(Payload.content(redis, "moved")).as(at).isEqualTo(Payload.content(redis, key));
                 boolean scores = redis.call("TYPE", key).shown().equals("zset") && encoding.equals("\"listpack\"");
-                // A payload of Redis 7.2 also has the time at which each consumer was active.
+                // A Redis 7.2 payload also contains the active time of each consumer.
                 boolean activeTimes = encoding.equals("\"stream\"") && redis.isAs72();
                 if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes) {
                     assertThat(redis.call("DUMP", "moved")).as(at).isEqualTo(redis.call("DUMP", "theirs"));
@@ -135,7 +136,7 @@ class AllTypesFileTest {
         return List.copyOf(encodings);
     }
 
-    /** Random values, and some that are certainly large. Nothing dies while the test runs. */
+    /** Writes random values, and some that are certainly large. No key expires during the test. */
     private void fill(Server server) throws IOException {
         RandomGrowth growth = new RandomGrowth(seed);
         for (int i = 0; i < REQUESTS; i++) {
@@ -173,7 +174,7 @@ class AllTypesFileTest {
         server.call("ZADD", "long:zset", "3.0000000000000004", "m".repeat(70_000));
     }
 
-    /** Every key with what it holds, in one text each. */
+    /** Returns one string for each key and its value. */
     private static List<String> contents(Server server) throws IOException {
         server.protocol(2);
         List<String> contents = new ArrayList<>();

@@ -31,15 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All types at once: a keyspace is saved while it goes on, the file is loaded elsewhere, and both go on with the same
- * requests, times and seeds. Freed memory is overwritten at once (checked keyspace). The seed is printed; replayed with
- * -Dbalsa.seed=...
+ * Tests all types together. A keyspace is saved while it keeps changing, the file is loaded into a second one, and both
+ * continue with the same requests, times and seeds. Freed memory is overwritten immediately (checked keyspace). The
+ * seed is printed; -Dbalsa.seed=... replays it.
  *
- * <p>What the two may answer differently, and why:
+ * <p>The replies of the two may differ for these commands:
  * <ul>
- *   <li>MEMORY USAGE: a loaded value has no room left over from when it was larger.
+ *   <li>MEMORY USAGE: a loaded value has no spare capacity from when it was larger.
  *   <li>OBJECT IDLETIME and FREQ: each replica counts the accesses that it sees.
- *   <li>DBSIZE: counts dead keys until they are removed, which each replica does when it has time.
+ *   <li>DBSIZE: counts expired keys until they are removed, which each replica does in its own time.
  * </ul>
  */
 class AllTypesTest {
@@ -90,7 +90,7 @@ class AllTypesTest {
         int database = original.database;
         List<List<String>> done = new ArrayList<>();
         List<String> replies = new ArrayList<>();
-        // A disk that stands still would have it remember more than the heap holds.
+        // Bounded, because a stalled disk would otherwise let the recorded requests exhaust the heap.
         while (done.size() < REQUESTS || !saved.isDone() && done.size() < 10 * REQUESTS) {
             List<String> request = requests.next();
             done.add(request);
@@ -197,7 +197,7 @@ class AllTypesTest {
         }
     }
 
-    /** A keyspace, the clock and the seed of its log. */
+    /** A keyspace with the clock and the seed of its log. */
     private static final class Replica {
         private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final RespWriter reply = new RespWriter(1024);
@@ -209,7 +209,7 @@ class AllTypesTest {
             state.keyspace().limits(limits);
         }
 
-        /** Runs one request; the bytes of its reply, one char a byte. */
+        /** Runs one request and returns its reply, one char per byte. */
         String run(List<String> request) {
             nowMillis += 1 + seed % 3;
             long its = seed++ * 0x9E3779B97F4A7C15L;

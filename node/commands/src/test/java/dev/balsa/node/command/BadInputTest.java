@@ -15,9 +15,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * The requests of the transcripts, each with something wrong in it: an argument that is no number, out of range, empty,
- * missing, too many, of another type's key. The error is that of a redis-server to the letter, and nothing has changed.
- * What is wrong is a function of the seed, which is printed; a failure is replayed with -Dbalsa.seed=...
+ * Sends the requests of the transcripts, each with one defect: an argument that is not a number, out of range, empty,
+ * missing, surplus, or a key of another type. The error must match that of a redis-server exactly, and the data must be
+ * unchanged. The seed determines the defects and is printed; -Dbalsa.seed=... replays a failure.
  */
 @Integration
 class BadInputTest {
@@ -26,7 +26,7 @@ class BadInputTest {
             "", "x", "-1", "1.5", "nan", "inf", "-inf", "9223372036854775807", "9223372036854775808",
             "-9223372036854775809", "4294967296", "2147483648", "18446744073709551616", "1e400", " 1", "1 ", "+1", "(",
             "[", "$", "*", "1-1-1", "\0", "\u00ff", "list", "set", "string", "zset", "hash", "stream");
-    /** A key of every type, for commands on another. */
+    /** One key of every type, to provoke type errors. */
     private static final List<List<String>> OTHERS = List.of(
             List.of("RPUSH", "list", "a", "b"),
             List.of("SADD", "set", "a", "1"),
@@ -57,7 +57,7 @@ class BadInputTest {
                     continue;
                 }
                 if (request.getFirst().startsWith("EVAL") && request.toString().indexOf('\0') >= 0) {
-                    // The messages of C's compiler end there.
+                    // The error messages of the C Lua compiler are truncated at a NUL byte.
                     continue;
                 }
                 begin(steps.subList(0, step), redis, ours);
@@ -65,7 +65,7 @@ class BadInputTest {
                 Reply our = ours.call(request);
                 Reply their = redis.call(request);
                 errors += our instanceof Reply.Failure ? 1 : 0;
-                // A script that fails leaves its text, and what it wrote before.
+                // A failed script stays cached, and its earlier writes remain.
                 boolean keeps = request.getFirst().startsWith("EVAL") || request.getFirst().equals("BALSA");
                 if (our instanceof Reply.Failure && !keeps && !digest(ours).equals(before)) {
                     wrong.add(request + " changed something, and said " + our.shown());
@@ -79,7 +79,7 @@ class BadInputTest {
         assertThat(errors).isGreaterThan(REQUESTS / 5);
     }
 
-    /** What both hold before the request that is wrong. */
+    /** Sets up the state of both servers before the defective request. */
     private static void begin(List<Transcript.Step> steps, RedisConnection redis, EngineServer ours) throws IOException {
         ours.now(System.currentTimeMillis());
         List<List<String>> requests = new ArrayList<>(List.of(List.of("SELECT", "0"), List.of("FLUSHALL")));
@@ -109,7 +109,7 @@ class BadInputTest {
         return spoiled;
     }
 
-    /** Whether Redis might wait: with a timeout that is a number, which is not what is tested here. */
+    /** Returns whether Redis might block because the timeout is a valid number. Blocking is not tested here. */
     private static boolean mayWait(List<String> request) {
         String name = request.getFirst().toUpperCase(Locale.ROOT);
         String timeout = name.matches("B[LZ]MPOP") && request.size() > 1 ? request.get(1) : request.getLast();
@@ -118,22 +118,22 @@ class BadInputTest {
     }
 
     /**
-     * What Redis would wait for, what is the front's here, what 7.0 does not know, and strings of hundreds of
-     * megabytes.
+     * Excludes requests that would block Redis, that the frontend serves, that 7.0 does not support, or that create
+     * strings of hundreds of megabytes.
      */
     private static boolean isNotAsked(List<String> request) {
         String name = request.getFirst().toUpperCase(Locale.ROOT);
         return mayWait(request) || name.equals("SELECT")
                 || request.stream().anyMatch(word -> word.matches("(?i)IF(D?)(EQ|NE)")) // since 8.4
                 || request.stream().anyMatch(word -> word.contains("os.clock")) // since 7.2
-                // An error of Redis ends where C ends a string.
+                // Redis truncates an error at a NUL byte.
                 || name.matches("EVAL.*|FCALL.*|FUNCTION|SCRIPT") && request.stream().anyMatch(word -> word.indexOf(0) >= 0)
                 || name.matches("SETBIT|BITFIELD") && request.stream().anyMatch(word -> word.matches("#?[0-9]{9,10}"));
     }
 
     private boolean same(List<String> request, Reply our, Reply their) throws IOException {
-        // What is left to chance, to an order of one's own (a cursor), to a clock: only errors are compared. So are
-        // scripts, which may reply any of these; ScriptDifferentialTest compares what they reply.
+        // For replies that depend on randomness, iteration order (a cursor) or a clock, only errors are compared. The
+        // same holds for scripts, which may return any of these; ScriptDifferentialTest compares their replies.
         boolean left = request.getFirst().toUpperCase(Locale.ROOT).matches("SPOP|[HSZ]?SCAN|XADD|EVAL.*|FCALL.*|FUNCTION")
                 && !(our instanceof Reply.Failure)
                 && !(their instanceof Reply.Failure);

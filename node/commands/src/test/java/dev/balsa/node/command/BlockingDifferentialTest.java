@@ -32,9 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random commands of several clients, many of which wait, against redis-server: after each command the same clients
- * have been answered, with the same replies, so the order of service is the same. Where Redis 7.0 serves otherwise than
- * 7.2 (a client that waits for several keys) keys do not become ready together.
+ * Compares random commands of several clients, many of them blocking, with redis-server. After each command the same
+ * clients must have received the same replies, so blocked clients are served in the same order. Where Redis 7.0 differs
+ * from 7.2 (a client blocked on several keys), keys do not become ready together.
  */
 @Integration
 class BlockingDifferentialTest {
@@ -65,7 +65,7 @@ class BlockingDifferentialTest {
         }
     }
 
-    /** As Redis 7.2 says it; 7.0 has texts of its own. */
+    /** The error texts are those of Redis 7.2; 7.0 has different ones. */
     @ParameterizedTest
     @CsvSource({"DEL s, NOGROUP", "UNLINK s, NOGROUP", "FLUSHALL, NOGROUP", "SWAPDB 0 1, NOGROUP",
             "XGROUP DESTROY s g, NOGROUP",
@@ -98,7 +98,7 @@ class BlockingDifferentialTest {
         assertThat(redis.blocked()).as(() -> "waiting after " + history.getLast()).isEqualTo(ours.waiting().size());
     }
 
-    /** Where streams and groups vanish, 7.0 has other errors. */
+    /** Normalizes the errors for deleted streams and groups, which differ in 7.0. */
     private static Map<Integer, String> shown(Map<Integer, Reply> replies) {
         Map<Integer, String> shown = new TreeMap<>();
         replies.forEach((client, reply) -> {
@@ -110,7 +110,7 @@ class BlockingDifferentialTest {
         return shown;
     }
 
-    /** Our engine with clients that may wait. */
+    /** Balsa's engine with clients that may block. */
     private static final class Engine implements AutoCloseable, ReadyKeys.Listener {
         private final ReplicaState state = new ReplicaState(new Keyspace(16, 1L << 30, true));
         private final Map<Long, Integer> clients = new HashMap<>();
@@ -143,7 +143,7 @@ class BlockingDifferentialTest {
             } else {
                 state.waiters().forgetTouched();
                 Waiters waiters = wish.kind() == Waiters.Kind.STREAM ? state.readers() : state.waiters();
-                // Both kinds have ids of their own.
+                // Each of the two kinds has its own ID space.
                 clients.put(key(waiters.add(0, wish), wish.kind() == Waiters.Kind.STREAM), client);
             }
             ready.serve(1);
@@ -189,7 +189,7 @@ class BlockingDifferentialTest {
 
         @Override
         public void ended(Waiters.Waiter waiter, Waiters.End how, RespWriter reply) {
-            // Those who read have ids of their own, which are the others' too.
+            // Stream readers have their own IDs, which overlap with those of the other blocked clients.
             boolean reads = new String(waiter.command(), StandardCharsets.ISO_8859_1).contains("$5\r\nXREAD\r\n");
             answer(waiter, reads, reply);
         }
@@ -214,7 +214,7 @@ class BlockingDifferentialTest {
         }
     }
 
-    /** A redis-server with several connections; one more looks after the others. */
+    /** A redis-server with several client connections and one control connection. */
     private static final class Redis implements AutoCloseable {
         private final RedisConnection server = new RedisConnection();
         private final List<RespConnection> connections = new ArrayList<>();
@@ -252,9 +252,7 @@ class BlockingDifferentialTest {
             return replies(expected);
         }
 
-        /**
-         * What clients are answered: as many as expected, and what else is there when the server has done everything.
-         */
+        /** Collects the expected number of replies, and any others that have arrived once the server is idle. */
         private Map<Integer, Reply> replies(int expected) throws IOException {
             Map<Integer, Reply> replies = new TreeMap<>();
             long end = System.nanoTime() + 2_000_000_000L;
@@ -296,7 +294,7 @@ class BlockingDifferentialTest {
         }
     }
 
-    /** Makes up what clients say. */
+    /** Generates the clients' commands. */
     private static final class RandomBlocking {
         private static final List<String> LISTS = List.of("l1", "l2", "l3", "l4");
         private static final List<String> SETS = List.of("z1", "z2");
@@ -310,10 +308,10 @@ class BlockingDifferentialTest {
         private long id = 1;
 
         /**
-         * What happens next.
+         * The next action.
          *
-         * @param commands one, or those of a transaction
-         * @param unblocks the client to unblock in their place, or -1
+         * @param commands a single command, or those of a transaction
+         * @param unblocks the client to unblock instead, or -1
          */
         record Step(int client, List<List<String>> commands, int unblocks, boolean error) {}
 
@@ -323,7 +321,7 @@ class BlockingDifferentialTest {
         }
 
         Step next(List<Integer> free, List<Integer> waiting) {
-            // The last client never waits, so that somebody can always push.
+            // The last client never blocks, so it can always push.
             int pusher = CLIENTS;
             if (!prepared.isEmpty()) {
                 return new Step(pusher, List.of(prepared.remove()), -1, false);
@@ -381,7 +379,7 @@ class BlockingDifferentialTest {
             String other = random.nextBoolean() ? "LEFT" : "RIGHT";
             String count = Integer.toString(random.nextInt(3) + 1);
             List<String> words = new ArrayList<>();
-            // Moves are chains, in which several keys become ready.
+            // Move commands form chains, in which several keys become ready.
             switch (severalKeys ? OF_SEVERAL_KEYS[random.nextInt(OF_SEVERAL_KEYS.length)] : random.nextInt(10)) {
                 case 0, 1 -> {
                     words.add(random.nextBoolean() ? "BLPOP" : "BRPOP");

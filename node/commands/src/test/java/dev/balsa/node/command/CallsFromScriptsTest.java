@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every request of the transcripts, called by a script: its reply is the same value of Lua as in Redis. */
+/** Calls every request of the transcripts from a script. The reply must convert to the same Lua value as in Redis. */
 @Integration
 class CallsFromScriptsTest {
-    /** Says which nothing it is: nil and false are the same to a client. */
+    /** Makes nil and false distinguishable; a client receives the same reply for both. */
     private static final String SCRIPT = """
             local function shown(v)
               if type(v) == 'table' then for k, x in pairs(v) do v[k] = shown(x) end return v end
@@ -50,7 +50,7 @@ class CallsFromScriptsTest {
         Queue<Reply> theirs = new ArrayDeque<>();
         int unread = 0;
         for (Transcript.Step step : steps) {
-            // Time passes for it when it has done what came before.
+            // Let time pass only after Redis has executed the preceding requests.
             for (; !step.before().isEmpty() && unread > 0; unread--) {
                 theirs.add(redis.receive());
             }
@@ -66,7 +66,7 @@ class CallsFromScriptsTest {
             Reply our = ours.call(fromScript(protocol, step.request()));
             Reply their = theirs.remove();
             boolean any = step.differs() || step.cuts() || step.any() || isLeftOut(step.request());
-            // What is a map has another order there.
+            // Redis orders the entries of a map differently.
             boolean same = Differences.sorted(our).equals(Differences.sorted(their))
                     || Payload.sameNumbers(our, their);
             if (!any && !same && !differences.allow(step.request(), our, their)) {
@@ -86,7 +86,7 @@ class CallsFromScriptsTest {
         }
     }
 
-    /** Redis refuses BLOCK in scripts; here it does not wait, as that of BLPOP does not. */
+    /** Redis rejects BLOCK in scripts; Balsa returns without blocking, as for BLPOP. */
     private static boolean isLeftOut(List<String> request) {
         String name = request.getFirst().toUpperCase(Locale.ROOT);
         return name.matches("BALSA|DEBUG") || name.startsWith("XREAD") && request.contains("BLOCK");

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CommandCommandsTest {
-    /** Requests whose replies depend on no text of our own. */
+    /** Requests whose replies contain no Balsa-specific text. */
     private static final List<String> SAME_AS_REDIS = List.of(
             "COMMAND INFO get nosuch object|freq",
             "COMMAND INFO mset mget copy expire OBJECT|FREQ object|nosuch",
@@ -97,8 +97,8 @@ class CommandCommandsTest {
             for (String name : List.of("get", "getset", "substr", "object", "object|freq", "psync", "replconf")) {
                 List<String> their = fields(redis.call("COMMAND", "DOCS", name));
                 List<String> our = fields(ours.call("COMMAND", "DOCS", name));
-                // A cost is told of more commands here, arguments are not told of those that are refused, and a
-                // history is told only of arguments.
+                // Balsa gives the complexity of more commands, omits the arguments of unsupported commands, and gives a
+                // history only for arguments.
                 for (List<String> names : List.of(their, our)) {
                     names.removeAll(List.of("complexity", "arguments", "history"));
                 }

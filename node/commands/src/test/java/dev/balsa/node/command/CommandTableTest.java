@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CommandTableTest {
-    /** What COMMAND of Redis 7.2.6 says of each command: {@link #facts}. */
+    /** The output of COMMAND in Redis 7.2.6 for each command; see {@link #facts}. */
     private static final Path FACTS = Path.of("src/test/resources/command-facts-7.2.txt");
 
     private static final String MAY_WRITE = "says that it may write, so that proxies send it to a leader";
     private static final String MAY_WAIT = "says that it may wait, so that proxies give it a link of its own";
 
-    /** Rows whose facts are others, and why. */
+    /** Commands whose metadata differs from Redis, with the reason. */
     private static final Map<String, String> OTHERS = Map.of(
             "debug", "has subcommands here, because DEBUG OBJECT has a key",
             "sort", "says where STORE's key is, so that proxies need not know the command",
@@ -73,15 +73,15 @@ class CommandTableTest {
         for (Command command : flat(Commands.TABLE.all())) {
             CommandSpec spec = command.spec();
             boolean touches = spec.isWrite() || spec.isReadOnly();
-            // What only tells of scripts is no read for Redis, though it is served like one.
+            // Redis does not flag script introspection as a read, although it is served like one.
             boolean tells = spec.categories().contains("scripting") && spec.name().contains("|");
             if (!command.isServedElsewhere() && !spec.name().endsWith("|help") && !tells) {
                 assertThat(touches).as(spec.name()).isTrue();
             }
             assertThat(spec.isWrite() && spec.isReadOnly()).as(spec.name()).isFalse();
             if (command.isServedElsewhere()) {
-                // The front finds the keys of WATCH and the slots of shard channels; nothing else that it serves has
-                // any.
+                // The frontend extracts the keys of WATCH and the slots of shard channels; its other commands have no
+                // keys.
                 boolean found = Set.of("ssubscribe", "sunsubscribe", "spublish", "watch").contains(spec.name());
                 boolean refused = command.refusal() != null;
                 assertThat(spec.keySpecs().isEmpty() || refused).as(spec.name()).isEqualTo(!found);
@@ -190,7 +190,7 @@ class CommandTableTest {
             List<Reply> items = ((Reply.Pairs) commands.get(i + 1)).items();
             for (int j = 0; j < items.size(); j += 2) {
                 String field = ((Reply.Bulk) items.get(j)).bytes();
-                fields.put(field, items.get(j + 1).shown().replaceAll("[\"`!]", "")); // 7.0 marks names of commands
+                fields.put(field, items.get(j + 1).shown().replaceAll("[\"`!]", "")); // 7.0 marks up command names
                 if (field.equals("subcommands")) {
                     docs(((Reply.Pairs) items.get(j + 1)).items(), docs);
                 }

@@ -38,7 +38,7 @@ class DeclaredKeysTest {
                 List<String> request = i % 50 == 0 ? geoStore() : withRepeatedOption(requests.next());
                 Args args = Args.of(request.toArray(String[]::new));
                 var command = Commands.TABLE.find(args);
-                // Scripts are checked call by call, and SORT's patterns need the right to all keys.
+                // Scripts are checked call by call, and SORT's patterns need permission for all keys.
                 if (command == null || command.runsScript() || request.getFirst().matches("(?i)balsa|debug|sort.*")
                         || !command.spec().accepts(args.count())) {
                     continue;

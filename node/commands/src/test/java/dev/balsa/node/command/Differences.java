@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /**
- * Where redis-server 7.0 may answer otherwise than we do, and why; nowhere else. Owned by one test, which is told how
- * often each difference was met.
+ * The complete list of permitted differences between redis-server 7.0 and Balsa, with their reasons. Owned by one test;
+ * counts how often each difference occurred.
  */
 final class Differences {
     private static final long CLOCK_TOLERANCE_MILLIS = 20_000;
     private static final List<String> ONLY_7_2_MAKES_CONSUMERS = List.of("xreadgroup", "xclaim", "xautoclaim");
 
-    /** A request in words and what both answered to it. */
+    /** The words of a request and the replies of both servers. */
     private record Asked(List<String> request, Reply our, Reply their) {
         String word(int place) {
             return place < request.size() ? request.get(place).toLowerCase(Locale.ROOT) : "";
@@ -26,7 +26,7 @@ final class Differences {
         }
     }
 
-    /** Says whether two replies differ by nothing but what is allowed. */
+    /** Decides whether two replies differ only in a permitted way. */
     private interface Judge {
         boolean allows(Asked asked) throws IOException;
     }
@@ -169,7 +169,7 @@ final class Differences {
                 && asked.their.equals(new Reply.Bulk(their)));
     }
 
-    /** Whether both may stand. */
+    /** Returns whether the replies are equal or differ in a permitted way. */
     boolean allow(List<String> request, Reply our, Reply their) throws IOException {
         if (our.equals(their)) {
             return true;
@@ -185,8 +185,8 @@ final class Differences {
     }
 
     /**
-     * Whether a request is not for Redis, which would do it: 7.0 some that 7.2 refuses, 7.2 cuts an index to 32 bits,
-     * both add a time up to a negative one.
+     * Returns whether Balsa rejected a request that must not be sent to Redis, which would execute it: 7.0 accepts some
+     * that 7.2 rejects, 7.2 truncates an index to 32 bits, and both let a time overflow to a negative value.
      */
     static boolean refusedHere(List<String> request, Reply our) {
         boolean longIndex = request.getFirst().equalsIgnoreCase("lset") && request.size() == 4
@@ -196,7 +196,9 @@ final class Differences {
                 && line.endsWith("smaller than current max_deleted_entry_id");
     }
 
-    /** What makes the consumers that a request makes since 7.2 even when it gets nothing. */
+    /**
+     * Returns the commands that create the consumers which, since 7.2, a request creates even if it returns no entries.
+     */
     static List<List<String>> consumersFor(List<String> request) {
         String name = request.getFirst().toLowerCase(Locale.ROOT);
         if (!ONLY_7_2_MAKES_CONSUMERS.contains(name) || request.size() < 5) {
@@ -210,7 +212,7 @@ final class Differences {
                 .toList();
     }
 
-    /** How often each difference was met. */
+    /** Returns the number of occurrences of each difference. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random requests on values of all types to our engine and to a redis-server, in RESP2 and RESP3: every reply is the
- * same, and so is what both hold, also when it goes from one to the other; {@link Differences} says what may differ.
- * The seed is printed and a failure is replayed with -Dbalsa.seed=...; -Dbalsa.requests=... makes it longer.
+ * Sends random requests on values of all types to Balsa's engine and to a redis-server, in RESP2 and RESP3. All replies
+ * must match, and so must the data, also after it is moved from one server to the other; {@link Differences} lists the
+ * exceptions. The seed is printed and -Dbalsa.seed=... replays a failure; -Dbalsa.requests=... lengthens the run.
  */
 @Integration
 class DifferentialTest {
@@ -100,21 +100,24 @@ class DifferentialTest {
                     assertThat(encoding(ours, request.get(1))).as(request.toString())
                             .isEqualTo(encoding(redis, request.get(1)));
                 }
-                // Packed since 7.2.
+                // A listpack since 7.2.
                 ours.call("SADD", "texts", "m" + i);
                 assertThat(encoding(ours, "texts")).isEqualTo(i < 5 ? "listpack" : "hashtable");
             }
         }
     }
 
-    /** In words of 7.2: past the limit of integers a small set is a listpack there, a hashtable in 7.0. */
+    /**
+     * Returns the encoding as 7.2 reports it: a small set beyond the intset limit is a listpack, but a hashtable in
+     * 7.0.
+     */
     private static String encoding(Server server, String key) throws IOException {
         String encoding = ((Reply.Bulk) server.call("OBJECT", "ENCODING", key)).bytes();
         boolean small = key.equals("integers") && server.call("SCARD", key).equals(new Reply.Whole(5));
         return small && encoding.equals("hashtable") ? "listpack" : encoding;
     }
 
-    /** Most seeds have limits of their own, the same here and there, so that small values are of many nodes. */
+    /** Most seeds set their own encoding limits on both servers, so that small values span many nodes. */
     private void limit(RedisConnection redis, EngineServer ours) throws IOException {
         Random random = new Random(seed);
         EncodingLimits limits = EncodingLimits.DEFAULT;
@@ -167,7 +170,7 @@ class DifferentialTest {
         }
     }
 
-    /** The last requests that share a word with this one which is no number, and those on all keys. */
+    /** Returns the latest requests that share a non-numeric word with this one or affect all keys. */
     private List<String> sharing(List<String> request) {
         List<String> words = request.stream().skip(1).filter(word -> !word.matches("-?[0-9.]*")).toList();
         List<String> sharing = done.stream()
@@ -192,10 +195,10 @@ class DifferentialTest {
                 compareKey(((Reply.Bulk) key).bytes(), redis, ours, at);
             }
         }
-        // Both are in database 0 now; the requests go on there.
+        // Both servers are in database 0, where the next requests run.
     }
 
-    /** A value is the same here, there, and after it went from one to the other. */
+    /** Asserts that a value is the same on both servers, and after it is moved from one to the other. */
     private void compareKey(String key, RedisConnection redis, EngineServer ours, String at) throws IOException {
         String as = at + ", key " + Reply.quoted(key);
         Reply ourTime = ours.call("PEXPIRETIME", key);
@@ -214,7 +217,7 @@ class DifferentialTest {
         ours.call("DEL", moved);
     }
 
-    /** Commands of 7.0 with a body of ours of which no request was answered by anything but an error. */
+    /** Returns the 7.0 commands that Balsa implements and that have returned only errors so far. */
     private Set<String> missing() throws IOException {
         Set<String> missing = new TreeSet<>();
         try (RedisConnection redis = new RedisConnection()) {
@@ -222,7 +225,7 @@ class DifferentialTest {
                 String name = command.spec().name();
                 Reply known = redis.call("COMMAND", "INFO", name);
                 boolean theirs = known instanceof Reply.Elements all && all.items().getFirst() instanceof Reply.Elements;
-                // Scripts are no random words: they are compared by their transcripts.
+                // Scripts cannot be made from random words; transcripts cover them.
                 boolean script = command.spec().doc().group().equals("scripting");
                 if (theirs && !script && !command.isServedElsewhere() && command.subcommands().isEmpty()) {
                     missing.add(name);
@@ -240,7 +243,7 @@ class DifferentialTest {
                 : name;
     }
 
-    /** What DUMP says of some values, so that RESTORE has something to read. */
+    /** Returns the DUMP payloads of some values, as input for RESTORE. */
     static List<String> payloads(RedisConnection redis) throws IOException {
         List<String> payloads = new ArrayList<>();
         for (String value : List.of("", "v", "-5", "300", "70000", "5000000000", "1.5", "x".repeat(70),

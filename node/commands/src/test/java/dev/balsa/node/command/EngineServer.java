@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Our commands against a keyspace in this process, with a clock of its own. What a front does before a command runs
- * (unknown names, arity, SELECT) is done here in the simplest way.
+ * Runs Balsa's commands against an in-process keyspace with its own clock. The work that a frontend does before a
+ * command runs (unknown names, arity, SELECT) is implemented minimally.
  */
 final class EngineServer implements Server {
     private static final int DATABASES = 16;
@@ -36,7 +36,7 @@ final class EngineServer implements Server {
     private long seed = 1;
     private @Nullable ChangeRecorder recorder;
 
-    /** Users of whom scripts have the rights. */
+    /** Supplies the ACL permissions with which scripts run. */
     private static final class WithUsers implements Scripting.Surroundings {
         private final UserRights rights = new UserRights();
 
@@ -51,27 +51,27 @@ final class EngineServer implements Server {
         state.features().add(Feature.REDIS_7_2_EFFECTS); // As in a cluster whose nodes all have this version.
     }
 
-    /** Sets the clock; it never goes back. */
+    /** Sets the clock, which never moves backwards. */
     void now(long millis) {
         nowMillis = Math.max(nowMillis, millis);
     }
 
-    /** Which effects commands have: those of Redis 7.2 throughout, or in scripts some of 7.0. */
+    /** Selects the semantics of commands: Redis 7.2 throughout, or partly 7.0 in scripts. */
     void as72(boolean throughout) {
         scripting.semantics(throughout, true);
     }
 
-    /** Lets an observer run the commands from now on. */
+    /** Runs all later commands through the recorder. */
     void recorder(ChangeRecorder observer) {
         recorder = observer;
     }
 
-    /** What the commands run against. */
+    /** Returns the state that the commands run against. */
     ReplicaState state() {
         return state;
     }
 
-    /** Sets up to which size values stay packed. */
+    /** Sets the size limits of the compact encodings. */
     void limits(EncodingLimits limits) {
         state.keyspace().limits(limits);
     }

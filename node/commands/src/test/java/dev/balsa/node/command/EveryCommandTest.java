@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * No command throws, whatever it is given, plain or called by a script. The seed is printed and a failure is replayed
- * with -Dbalsa.seed=...; -Dbalsa.requests=... makes it longer.
+ * No command throws on any input, whether called directly or from a script. The seed is printed and -Dbalsa.seed=...
+ * replays a failure; -Dbalsa.requests=... lengthens the run.
  */
 class EveryCommandTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 100_000);
@@ -85,7 +85,7 @@ class EveryCommandTest {
         assertThat(thrown.values()).as("seed " + seed).isEmpty();
     }
 
-    /** A payload with some bytes changed, whose checksum is right. */
+    /** Returns the payload with some bytes changed and a valid checksum. */
     private static String damaged(String payload, Random random) {
         char[] bytes = payload.substring(0, payload.length() - CHECKSUM_BYTES).toCharArray();
         for (int i = random.nextInt(3); i >= 0; i--) {
@@ -116,7 +116,7 @@ class EveryCommandTest {
         return bug.getCause() == null ? bug : cause(bug.getCause());
     }
 
-    /** Where it was thrown: what names a fault. */
+    /** Returns the location of the throw, which identifies the bug. */
     private static String place(Throwable bug) {
         return Arrays.stream(cause(bug).getStackTrace()).filter(frame -> frame.getClassName().startsWith("dev.balsa"))
                 .limit(2).toList().toString();

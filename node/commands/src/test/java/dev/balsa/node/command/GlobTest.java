@@ -42,9 +42,7 @@ class GlobTest {
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> assertThat(matches(pattern, text)).isFalse());
     }
 
-    /**
-     * DEBUG STRINGMATCH-LEN only measures time, so the pattern is tried on a key: KEYS for one database with one key.
-     */
+    /** DEBUG STRINGMATCH-LEN only measures time, so the pattern is tested with KEYS on a database with one key. */
     @Integration
     @Test
     void random_patterns_match_what_they_match_in_redis() throws IOException {

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts that mean harm end within their limits, everywhere with the same text, and the next command runs. */
+/** Hostile scripts end within their limits, with the same error on every replica, and the next command runs. */
 class HostileScriptsTest {
     private static final ScriptLimits SMALL = new ScriptLimits(20_000_000, 64L << 20, 10);
-    /** Half of what a node's loop has. */
+    /** Half the stack of a node's event loop. */
     private static final long STACK_BYTES = 8L << 20;
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class HostileScriptsTest {
         assertThat(ended(numbers)).isEqualTo("(integer) 1");
     }
 
-    /** The reply in an engine of its own, on a stack that is smaller than a node has. */
+    /** Returns the script's reply in a fresh engine, on a smaller stack than a node has. */
     private static String ended(String script) throws IOException {
         FutureTask<String> task = new FutureTask<>(() -> {
             try (EngineServer engine = new EngineServer(1)) {

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** It runs ahead of every entry, where an exception would end the replica. */
+/** The lookahead runs before every entry, where an exception would terminate the replica. */
 class LookaheadTest {
     private static final int KEYS = 30_000;
 
@@ -32,7 +32,7 @@ class LookaheadTest {
                     case 1 -> Args.of("EVAL", "x".repeat(random.nextInt(300)), "0");
                     default -> Args.of("GET", key(random));
                 };
-                // One database has keys, one never had any, and one is not there.
+                // One database has keys, one never had any, and one does not exist.
                 lookahead.add(keyspace, random.nextInt(3), command);
                 if (random.nextInt(100) == 0) {
                     lookahead.finish();

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/** What DUMP says of a value, read in a way that hides what differs by version, layout and clock. Stateless. */
+/** Normalizes DUMP payloads to hide differences of version, layout and clock. Stateless. */
 final class Payload {
     private static final String DISTANCE = "[0-9]+\\.[0-9]{4}";
 
     private Payload() {}
 
-    /** What RESTORE makes of a payload, as text; an error if it is refused. */
+    /** Returns the value that RESTORE creates from a payload, as text. Throws if the payload is rejected. */
     static String content(String payload) throws IOException {
         try (EngineServer scratch = new EngineServer(1)) {
             Reply restored = scratch.call("RESTORE", "k", "0", payload);
@@ -22,7 +22,7 @@ final class Payload {
         }
     }
 
-    /** What a key holds, as text that names its type. */
+    /** Returns a key's type and value as text. */
     static String content(Server server, String key) throws IOException {
         String type = server.call("TYPE", key).shown();
         return type + " " + switch (type) {
@@ -37,17 +37,17 @@ final class Payload {
         };
     }
 
-    /** A string without the count in a HyperLogLog's head. */
+    /** Returns the string without the cached cardinality of a HyperLogLog header. */
     static String registers(String bytes) {
         return bytes.length() > 16 && bytes.startsWith("HYLL") ? bytes.substring(0, 8) + bytes.substring(16) : bytes;
     }
 
-    /** Whether replies are the same but for the counts in the heads of HyperLogLogs. */
+    /** Returns whether the replies are equal except for the cached cardinalities of HyperLogLogs. */
     static boolean sameRegisters(Reply our, Reply their) {
         return same(our, their, (a, b) -> registers(a).equals(registers(b)));
     }
 
-    /** Whether replies have the same form, and strings that are the same by a rule. */
+    /** Returns whether the replies have the same structure and their strings match under the rule. */
     private static boolean same(Reply our, Reply their, BiPredicate<String, String> rule) {
         if (our instanceof Reply.Elements a && their instanceof Reply.Elements b) {
             boolean same = a.type() == b.type() && a.items().size() == b.items().size();
@@ -60,12 +60,12 @@ final class Payload {
                 || our instanceof Reply.Bulk a && their instanceof Reply.Bulk b && rule.test(a.bytes(), b.bytes());
     }
 
-    /** A reply on a stream without the moments that both servers read from their own clocks. */
+    /** Returns a stream reply without the timestamps that each server takes from its own clock. */
     static String withoutCuts(Reply reply) {
-        // Flat, so that no numbering tells how many fields there were.
+        // Flatten the reply, so that its numbering does not reveal the number of fields.
         String text = reply.shown().replaceAll("(?m)^ *", "").replaceAll("(?m)^(\\d+[)#~] )+", "");
         text = text.replaceAll("\"(inactive|active-time)\"\n\\(integer\\) -?\\d+(\n|$)", "");
-        // Behind XTRIM and XDEL Redis counts entries that are gone.
+        // After XTRIM and XDEL, Redis counts deleted entries in the lag.
         text = text.replaceAll("(\"lag\"\n)(\\(integer\\) -?\\d+|\\(nil\\))", "$1...");
         text = text.replaceAll("(\"(idle|seen-time)\"\n)\\(integer\\) \\d+", "$1...");
         text = text.replaceAll("\\(integer\\) 1[6-9]\\d{11}\\b", "a moment").strip();
@@ -73,7 +73,7 @@ final class Payload {
         return text.replaceAll("(\"\\d+-\\d+\"\n\".*\"\n)\\(integer\\) \\d+", "$1...");
     }
 
-    /** Whether replies are the same but for the digits in which the same numbers are written. */
+    /** Returns whether the replies are equal except for the formatting of numbers. */
     static boolean sameNumbers(Reply our, Reply their) {
         if (our instanceof Reply.Elements a && their instanceof Reply.Elements b) {
             boolean same = a.type() == b.type() && a.items().size() == b.items().size();
@@ -90,19 +90,19 @@ final class Payload {
                 : our.equals(their);
     }
 
-    /** Whether replies are the same but for distances that differ in the last of four decimals. */
+    /** Returns whether the replies are equal except for distances that differ in the fourth decimal. */
     static boolean sameDistances(Reply our, Reply their) {
         return same(our, their, (a, b) -> a.matches(DISTANCE)
                 && b.matches(DISTANCE)
                 && Math.abs(Double.parseDouble(a) - Double.parseDouble(b)) < 0.00011);
     }
 
-    /** A text, in one way of writing if it is a number. */
+    /** Returns the text, in canonical form if it is a number. */
     static String number(String text) {
         if (!text.matches("-?([0-9]+\\.?[0-9]*|\\.[0-9]+)(e[+-]?[0-9]+)?")) {
             return text;
         }
-        return Double.toString(Double.parseDouble(text) + 0.0); // packed scores know no -0
+        return Double.toString(Double.parseDouble(text) + 0.0); // scores in a listpack have no -0
     }
 
     private static String numbers(Reply reply) {

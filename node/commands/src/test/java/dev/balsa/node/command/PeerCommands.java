@@ -48,7 +48,7 @@ final class PeerCommands {
     private final RandomRequests requests;
     private final Random random;
 
-    /** @param wanted selects commands by their facts */
+    /** @param wanted selects commands by their spec */
     PeerCommands(RespConnection peer, long seed, Predicate<CommandSpec> wanted) throws IOException {
         Map<String, CommandSpec> facts = new HashMap<>();
         for (CommandSpec spec : SpecReply.read(peer.raw("COMMAND").getBytes(StandardCharsets.ISO_8859_1))) {
@@ -100,7 +100,7 @@ final class PeerCommands {
         return fields.get(name) instanceof Reply.Bulk(String text) ? text : "";
     }
 
-    /** Whether a command works on the values of one database. */
+    /** Returns whether a command operates on the values of one database. */
     static boolean isOnData(CommandSpec spec) {
         return GROUPS.contains(spec.doc().group()) && !spec.name().matches("migrate|wait.*|pf(debug|selftest)|.*help");
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /** Random requests on bits and HyperLogLogs, most of them valid; a part of {@link RandomCommands}. */
 final class RandomBitCommands {
     private static final List<String> KEYS = List.of("a", "b", "bits", "number", "text");
-    /** No others' keys: the count in a HyperLogLog's head is not to be seen by commands on strings. */
+    /** Separate keys, so that string commands never see the cached cardinality in a HyperLogLog header. */
     private static final List<String> LOGS = List.of("x", "y", "w", "nolog");
 
     private static final List<String> INDEXES = List.of(

@@ -7,14 +7,14 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random requests, most of them valid, over few keys so that they meet. A function of the seed alone: what a request
- * gets for a reply changes nothing in what comes next. Deadlines are either past or hours away, and no two are close
- * to each other, so that the moment at which a server runs a request does not decide its reply.
+ * Random requests, most of them valid, on few keys so that they interact. The sequence depends only on the seed, never
+ * on replies. Expiry times are either past or hours away, and no two are close together, so a reply does not depend on
+ * when the server runs the request.
  */
 final class RandomCommands {
     private static final List<String> KEYS =
             List.of("a", "b", "c", "k1", "k2", "key:{tag}", "", "bin\0\r\n\u00ff", "hello", "hallo", "h[llo", "n");
-    /** Among them where the forms of integers in packed values end. */
+    /** Includes the boundaries of the integer formats in compact encodings. */
     private static final List<String> NUMBERS = List.of(
             "0", "1", "-1", "2", "10", "12", "13", "100", "127", "128", "-128", "-129", "4095", "4096", "-4096",
             "-4097",
@@ -46,7 +46,7 @@ final class RandomCommands {
     private int distinct;
     private @Nullable List<String> pending;
 
-    /** @param payloads what DUMP replied for some values, to be restored */
+    /** @param payloads DUMP payloads for RESTORE */
     RandomCommands(long seed, List<String> payloads) {
         this.random = new Random(seed);
         sortedSets = new RandomSortedSetCommands(random);
@@ -54,7 +54,7 @@ final class RandomCommands {
         this.payloads = payloads;
     }
 
-    /** The next request; sometimes with an argument too few or too many. */
+    /** Returns the next request, sometimes with a missing or surplus argument. */
     List<String> next() {
         if (pending != null) {
             List<String> look = pending;
@@ -63,21 +63,21 @@ final class RandomCommands {
         }
         List<String> request = new ArrayList<>(valid());
         if (request.getFirst().equals("SET")) {
-            // Redis keeps a key that is dead on arrival until somebody looks, and DBSIZE counts it until then.
+            // Redis keeps a key that is set already expired until it is accessed, and DBSIZE counts it until then.
             pending = List.of("EXISTS", request.get(1));
         }
-        // Another argument could be the timeout of a blocking command; without its last, SPOP leaves it to chance.
+        // A surplus argument could become the timeout of a blocking command, and SPOP without its count is random.
         boolean mayChange = !request.getFirst().matches("SELECT|SPOP|B[LRZ].*");
         if (random(3) && mayChange) {
             if (random.nextBoolean() && request.size() > 1) {
                 request.removeLast();
             } else {
-                // A number behind these would be a deadline, perhaps one that is now.
+                // A number after these options would be an expiry time, possibly the current time.
                 request.add(random(50) || request.getLast().matches("(?i)(EX|PX)(AT)?") ? key() : number());
             }
         }
         if (request.getFirst().contains("RAND") && request.size() > 2 && request.get(2).matches("-[0-9]{4,}")) {
-            request.set(2, "-9"); // so many elements, the same ones again and again, nobody wants to read
+            request.set(2, "-9"); // avoids a huge reply of repeated elements
         }
         if (random(5)) {
             request.set(0, request.getFirst().toLowerCase(Locale.ROOT));
@@ -187,7 +187,7 @@ final class RandomCommands {
         }
         String time = random(60) ? "0" : random(80) ? distance() + "000" : one(NO_NUMBERS);
         List<String> restore = with(List.of("RESTORE", key(), time, payload), 60, List.of("REPLACE"));
-        // Not more than the 194 days after which the clock of 7.0 begins anew, where it is a second off or overflows.
+        // Stay below the 194 days at which the LRU clock of 7.0 wraps; beyond that it is a second off or overflows.
         restore = with(restore, 10, List.of("IDLETIME", one("0", "7", "100000", "8388607", "-1", "x", "")));
         return with(restore, 10, List.of("FREQ", one("0", "255", "256", "x")));
     }
@@ -261,7 +261,10 @@ final class RandomCommands {
         return String.valueOf(random.nextInt(60));
     }
 
-    /** Beyond what a string may have, or no number: not one that makes a string of hundreds of megabytes. */
+    /**
+     * Returns an offset that is invalid or beyond the maximum string size, never one that creates hundreds of
+     * megabytes.
+     */
     private String farOffset() {
         String offset = number();
         return offset.matches("[0-9]{5,9}") ? offset + "0000000" : offset;
@@ -275,34 +278,34 @@ final class RandomCommands {
         return random(85) ? String.valueOf(random.nextInt(3)) : one("16", "-1", "abc", "4294967296", "15");
     }
 
-    /** Seconds from now, a hundred apart from all others. */
+    /** Returns a TTL in seconds, at least 100 apart from all others. */
     private String distance() {
         return String.valueOf(100_000 + 100L * distinct++);
     }
 
-    /** A second since 1970, far from all distances and other moments. */
+    /** Returns a Unix time in seconds, far from all TTLs and other times. */
     private String instant() {
         return String.valueOf(3_000_000_000L + 100L * distinct++);
     }
 
-    /** A moment of 1970 in either unit; as a distance it is hours. */
+    /** Returns a time in the distant past in either unit; as a TTL it is hours or more. */
     private String past() {
         return String.valueOf(50_000_000 + distinct++);
     }
 
-    /** What SET refuses as a time. */
+    /** Returns a time that SET rejects. */
     private String noTime() {
         return random(30) ? one("0", "-1", "-9223372036854775808", "9223372036854775807") : one(NO_NUMBERS);
     }
 
-    /** Times that are past, too large or none at all. */
+    /** Returns a time that is past, too large or not a number. */
     private String odd() {
         return random(30)
                 ? one("0", "-1", "-100000", "9223372036854775807", "-9223372036854775808", farthest())
                 : one(NO_NUMBERS);
     }
 
-    /** As seconds near what is too large, as milliseconds a day apart from all others. */
+    /** Returns a time that is near overflow in seconds, and in milliseconds a day apart from all others. */
     private String farthest() {
         return String.valueOf(9_223_372_036_854_775L - 100_000_000L * distinct++);
     }

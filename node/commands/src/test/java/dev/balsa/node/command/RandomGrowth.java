@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Random requests that let a value of every type grow beyond its packed form, change there, shrink and go again. All
- * valid but for types that do not match. A function of the seed alone.
+ * Random requests that grow a value of every type beyond its compact encoding, then modify, shrink and delete it. All
+ * are valid except for type mismatches. The sequence depends only on the seed.
  */
 final class RandomGrowth {
     static final String[] TYPES = {"list", "set", "zset", "hash", "stream", "bits", "hll", "geo"};
@@ -36,7 +36,7 @@ final class RandomGrowth {
         };
     }
 
-    /** What goes for every type. */
+    /** Returns a request that applies to every type. */
     private List<String> whole(String key) {
         String other = TYPES[random.nextInt(TYPES.length)] + ":" + random.nextInt(3);
         return switch (random.nextInt(9)) {
@@ -135,7 +135,7 @@ final class RandomGrowth {
                 : List.of("GEOSEARCHSTORE", key, "geo:0", "FROMLONLAT", "80", "40", "BYRADIUS", "2000", "km");
     }
 
-    /** Something to be put behind a request several times. */
+    /** Generates arguments that are appended to a request repeatedly. */
     private interface Part {
         List<String> next();
     }

@@ -45,7 +45,7 @@ final class RandomListCommands {
     }
 
     private List<String> trim() {
-        // Most of the list stays, or it would never grow.
+        // Keep most of the list, or it would never grow.
         String from = random.random(80) ? String.valueOf(random.below(4)) : index();
         return List.of("LTRIM", list(), from, random.random(80) ? String.valueOf(-1 - random.below(4)) : index());
     }
@@ -73,7 +73,7 @@ final class RandomListCommands {
         return random.with(pop, 60, List.of(random.one("COUNT", "COUNT", "COUNT", "FOO"), count()));
     }
 
-    /** A timeout so short that it is over at once. */
+    /** Returns a blocking request whose timeout expires immediately. */
     private List<String> blocking() {
         return switch (random.below(4)) {
             case 0 -> List.of(random.one("BLPOP", "BRPOP"), list(), list(), "0.001");
@@ -84,8 +84,8 @@ final class RandomListCommands {
     }
 
     /**
-     * Not ALPHA by weights, for Redis leaves the order of equal ones open; and only with STORE, for without it Redis
-     * compares as its locale wants.
+     * ALPHA is never combined with weights, because Redis leaves the order of ties unspecified. It is used only with
+     * STORE, because otherwise Redis compares according to its locale.
      */
     private List<String> sort() {
         if (random.random(15)) {
@@ -95,7 +95,7 @@ final class RandomListCommands {
         sort = random.with(sort, 60, List.of("BY", random.one("nosort", "k*", "*", "nothing_*", "l*->a")));
         sort = random.with(sort, 30, List.of("GET", random.one("#", "k*", "*", "a", "*->x")));
         if (!sort.contains("nosort")) {
-            // These are not stored: lists would double again and again.
+            // These results are not stored, or lists would double repeatedly.
             sort = random.with(sort, 20, List.of("GET", random.one("#", "k*")));
         }
         sort = random.with(sort, 30, List.of("LIMIT", index(), count()));
@@ -103,7 +103,7 @@ final class RandomListCommands {
         if (sort.contains("nosort")) {
             return random.with(sort, 30, List.of("STORE", list()));
         }
-        // Numbers are not stored: Redis may refuse them for an error of another command.
+        // Numeric sorts are not stored: Redis may reject them because of an error left by another command.
         return sort.contains("BY") || sort.indexOf("GET") != sort.lastIndexOf("GET")
                 ? sort
                 : random.with(sort, 50, List.of("ALPHA", "STORE", list()));

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Requests for every command that runs against a keyspace, made from the syntax that COMMAND DOCS tells: most of them
- * valid, on keys of the right type, some with arguments that nobody expects. A function of the seed alone.
+ * Requests for every command that runs against a keyspace, generated from the syntax in COMMAND DOCS. Most are valid
+ * and use keys of the right type; some have unexpected arguments. The sequence depends only on the seed.
  */
 public final class RandomRequests {
     private static final List<String> ODD = List.of(
@@ -47,12 +47,11 @@ public final class RandomRequests {
         return all;
     }
 
-    /** How many commands there are. */
+    /** Returns the number of commands. */
     static int count() {
         return COMMANDS.size();
     }
 
-    /** The next request. */
     public List<String> next() {
         CommandSpec spec = commands.get(random.nextInt(commands.size()));
         List<String> words = new ArrayList<>(List.of(spec.name().split("\\|", 2)));
@@ -145,7 +144,7 @@ public final class RandomRequests {
         };
     }
 
-    /** Not what asks for gigabytes: a far offset of a string, billions of random elements. */
+    /** Avoids arguments that would need gigabytes: a large string offset, or billions of random elements. */
     private String odd(CommandSpec spec) {
         String odd = ODD.get(random.nextInt(ODD.size()));
         return spec.name().matches("set(range|bit)|bitfield|.*rand.*") && odd.matches("-?[0-9]{6,}") ? "-1" : odd;

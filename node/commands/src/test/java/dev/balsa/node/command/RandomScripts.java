@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Scripts that mean nothing: commands on a few keys, what the libraries make of values, replies of all kinds. */
+/** Random scripts: commands on a few keys, library calls on values, and replies of all kinds. */
 final class RandomScripts {
     private static final String[] TEXTS = {"a", "", "12", "3.5", "-7", "x y", "1e3", "0x10", "\\0z", "\\255", "é"};
     private static final String[] NUMBERS = {"0", "1", "-1", "3.7", "1e15", "2^53", "1/3", "-0.5", "1e100", "100000", "12345678901"};
@@ -16,7 +16,7 @@ final class RandomScripts {
         random = new Random(seed);
     }
 
-    /** A request that runs one. */
+    /** Returns a request that runs a random script. */
     List<String> next() {
         StringBuilder script = new StringBuilder(random.nextInt(5) == 0 ? "redis.setresp(3) " : "");
         for (int i = random.nextInt(3); i > 0; i--) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Random requests on sets and hashes, most of them valid; a part of {@link RandomCommands}. SPOP takes all or nothing:
- * what a server picks is its own affair.
+ * Random requests on sets and hashes, most of them valid; a part of {@link RandomCommands}. SPOP pops all members or
+ * none, because each server chooses members differently.
  */
 final class RandomSetAndHashCommands {
     private static final List<String> SETS = List.of("s1", "s2", "s3", "s4");

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Random requests on sorted sets and places, most of them valid, over few keys. Ranges of names are asked of sets whose
- * members all have score 0: otherwise what Redis answers depends on chance.
+ * Random requests on sorted sets and geo indexes, most of them valid, on few keys. Lexicographic ranges are queried
+ * only on sets whose scores are all 0; otherwise Redis' reply is nondeterministic.
  */
 final class RandomSortedSetCommands {
     private static final List<String> KEYS = List.of("z1", "z2", "z3", "z4", "{z}5", "a", "none");

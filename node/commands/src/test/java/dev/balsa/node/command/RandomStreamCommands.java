@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Random requests on streams, most of them valid, over few keys, groups, consumers and ids so that they meet. A
- * function of the seed alone. Times are nothing or hours, so that the moment of a request does not decide its reply;
- * no id is made from a clock.
+ * Random requests on streams, most of them valid, on few keys, groups, consumers and IDs so that they interact. The
+ * sequence depends only on the seed. Times are zero or hours, so a reply does not depend on when the request runs, and
+ * no ID is generated from a clock.
  */
 final class RandomStreamCommands {
     private static final List<String> KEYS = List.of("s", "t", "u{s}", "text");
@@ -81,7 +81,7 @@ final class RandomStreamCommands {
         if (random(25)) {
             trim(request);
         }
-        request.add(random(95) ? nextId() : id().replace("*", "+")); // a clock decides what * gives
+        request.add(random(95) ? nextId() : id().replace("*", "+")); // * would depend on the clock
         int fields = random(80) ? 2 : 1 + random.nextInt(4);
         for (int i = 0; i < fields; i++) {
             request.add(random(80) ? "f" + i : one("other", "12", ""));
@@ -144,7 +144,7 @@ final class RandomStreamCommands {
         maybe(request, 3, "GROUP", "g", "c");
         request.add("STREAMS");
         List<String> read = streams(request, "$");
-        read.replaceAll(word -> word.equals("+") ? "$" : word); // since 7.4 it is an id here
+        read.replaceAll(word -> word.equals("+") ? "$" : word); // a valid ID here since 7.4
         return read;
     }
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random requests from the command list of Redis 8.8, in RESP2 and RESP3. Replies are equal but for what
- * docs/compatibility.md lists. After a permitted difference both servers delete the keys of the request.
+ * Random requests from the command list of Redis 8.8, in RESP2 and RESP3. Replies are equal except for the differences
+ * in docs/reference/compatibility.md. After a permitted difference both servers delete the keys of the request.
  */
 @Integration
 class Redis8DifferentialTest {
@@ -71,7 +71,7 @@ class Redis8DifferentialTest {
                     unexplained.putIfAbsent(name + " " + their.getClass() + our.getClass(),
                             "%.200s ours %.200s theirs %.200s".formatted(request, flat(our), flat(their)));
                 }
-                // The bytes of a HyperLogLog differ, so no command on strings may find one.
+                // The bytes of a HyperLogLog differ, so no string command may read one.
                 if (!our.equals(their) && !isRead(request)
                         || name.startsWith("pf") && !request.toString().contains("log")) {
                     List<String> delete = new ArrayList<>(request);
@@ -82,7 +82,7 @@ class Redis8DifferentialTest {
             }
         }
         assertThat(unexplained.values()).as("seed " + seed).isEmpty();
-        // Random words are no payload; PeerMatrixTest covers it.
+        // Random words never form a valid payload; PeerMatrixTest covers RESTORE.
         assertThat(unanswered).isSubsetOf("restore");
     }
 
@@ -116,7 +116,7 @@ class Redis8DifferentialTest {
             return true;
         }
         if (our instanceof Reply.Failure && their instanceof Reply.Failure) {
-            // The errors of Redis 7.2, and those of Redis 7.4 for field TTLs, stay.
+            // Balsa keeps the errors of Redis 7.2, and those of Redis 7.4 for field TTLs.
             return name.matches("hp?expire(at)?|h[gs]etex")
                                         || isExtension(name, request, their) || isEarlierCheck(name, our);
         }
@@ -127,11 +127,11 @@ class Redis8DifferentialTest {
             case "geopos", "geosearch", "georadius", "georadius_ro", "georadiusbymember", "georadiusbymember_ro" ->
                 rounded(our).equals(rounded(their)) || request.contains("COUNT") && !items(our).isEmpty()
                         && items(our).size() == items(their).size();
-            // A cursor means something to the server alone that has issued it.
+            // A cursor is meaningful only to the server that issued it.
             case "hscan", "sscan", "zscan" -> !request.get(2).equals("0")
                     || !items(our).isEmpty() && !items(their).isEmpty() && !(items(our).getFirst().shown()
                             + items(their).getFirst().shown()).equals("\"0\"\"0\"");
-            // The order is undefined for equal weights, and for a range by name over different scores.
+            // The order is undefined for equal weights, and for a lexicographic range over different scores.
             case "sort", "sort_ro" -> request.contains("BY") && items(our).size() == items(their).size();
             case "zrangebylex", "zrevrangebylex", "zlexcount", "zremrangebylex", "zrange", "zrangestore" ->
                 (name.contains("lex") || request.contains("BYLEX")) && our.getClass() == their.getClass()
@@ -141,20 +141,20 @@ class Redis8DifferentialTest {
                 || Differences.refusedHere(request, our);
     }
 
-    /** Forms that Redis 8.8 refuses, and Redis 7.2 or Valkey accepts. */
+    /** Forms that Redis 8.8 rejects and Redis 7.2 or Valkey accepts. */
     private static boolean isExtension(String name, List<String> request, Reply their) {
         return their instanceof Reply.Failure && (name.matches("delifeq|bitcount|bitpos|sort.*")
                 || name.equals("lrem") && request.contains("" + Long.MIN_VALUE)
                 || request.contains("BYPOLYGON") || name.equals("hsetex") && request.contains("XX"));
     }
 
-    /** Balsa validates these arguments before it looks at the key or replies anything. */
+    /** Balsa validates these arguments before it looks up the key or starts its reply. */
     private static boolean isEarlierCheck(String name, Reply our) {
         return name.matches("xackdel|xdelex") && our instanceof Reply.Failure
                 || name.equals("set") && our.shown().contains("hexadecimal");
     }
 
-    /** Coordinates have 17 decimals in Redis 7.2, and the fewest digits in Redis 8. */
+    /** Coordinates have 17 decimals in Redis 7.2, and the shortest representation in Redis 8. */
     private static String rounded(Reply reply) {
         return Pattern.compile("-?[0-9]+[.][0-9]{5,}(e-[0-9]+)?").matcher(reply.shown())
                 .replaceAll(number -> String.format(Locale.ROOT, "%.9f", Double.parseDouble(number.group())));
@@ -171,7 +171,7 @@ class Redis8DifferentialTest {
                 && IntStream.range(0, some.size()).allMatch(i -> isClose(some.get(i), others.get(i)));
     }
 
-    /** Returns XINFO without times, and without the fields that Redis 7.2 lacks or computes otherwise. */
+    /** Returns XINFO without times, and without the fields that Redis 7.2 lacks or computes differently. */
     private static String common(Reply reply) {
         List<Reply> items = items(reply);
         StringBuilder text = new StringBuilder(items.isEmpty() ? reply.shown().replaceAll("1\\d{12}$", "time") : "");

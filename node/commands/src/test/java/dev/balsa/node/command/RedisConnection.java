@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A connection to a redis-server of its own, which ends with it, and its files too. */
+/** A connection to a private redis-server. Closing it stops the server and deletes its files. */
 final class RedisConnection extends RespConnection {
     private static final String DUMP = "dump.rdb";
 
@@ -34,7 +34,7 @@ final class RedisConnection extends RespConnection {
         this(Reference.REDIS_7_2);
     }
 
-    /** To one that loads a file. */
+    /** Connects to a new server that loads the file. */
     static RedisConnection loading(Path file) throws IOException {
         Path directory = Files.createTempDirectory("balsa-redis");
         Files.copy(file, directory.resolve(DUMP));
@@ -46,12 +46,11 @@ final class RedisConnection extends RespConnection {
         return directory.resolve(DUMP);
     }
 
-    /** Whether it is Redis 7.2 or later, and not 7.0. */
+    /** Returns whether the server is Redis 7.2 or later, rather than 7.0. */
     boolean isAs72() throws IOException {
         return !call("INFO", "server").shown().contains("redis_version:7.0.");
     }
 
-    /** Where it listens. */
     int port() {
         return server.port();
     }

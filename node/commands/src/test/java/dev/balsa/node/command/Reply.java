@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A RESP2 or RESP3 reply as a tree, which can be compared and shown. Texts are one char a byte. Immutable. */
+/** A RESP2 or RESP3 reply as a tree that can be compared and printed. Strings hold one char per byte. Immutable. */
 sealed interface Reply {
     record Status(String text) implements Reply {}
 
@@ -18,16 +18,16 @@ sealed interface Reply {
 
     record Bulk(String bytes) implements Reply {}
 
-    /** @param type the byte that RESP has for it: {@code $}, {@code *} or {@code _} */
+    /** @param type the RESP type byte: {@code $}, {@code *} or {@code _} */
     record Nil(char type) implements Reply {}
 
     /** @param type {@code *}, {@code ~} or {@code >} */
     record Elements(char type, List<Reply> items) implements Reply {}
 
-    /** Keys and values in turn. */
+    /** Alternating keys and values. */
     record Pairs(List<Reply> items) implements Reply {}
 
-    /** A double, a boolean, a big number, verbatim text: its type byte and its text. */
+    /** The type byte and text of a double, boolean, big number or verbatim string. */
     record Other(char type, String text) implements Reply {}
 
     /** Reads one reply. */
@@ -50,7 +50,7 @@ sealed interface Reply {
         };
     }
 
-    /** This reply, one line for each value, inner ones indented. */
+    /** Formats this reply with one line per value; nested values are indented. */
     default String shown() {
         return shown("");
     }

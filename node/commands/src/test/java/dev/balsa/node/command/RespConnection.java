@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A connection to a server of this machine. Owned by one test. */
+/** A connection to a local server. Owned by one test. */
 class RespConnection implements Server {
     private final RawClient client;
 
-    /** Connects as soon as somebody listens. */
+    /** Connects as soon as the server listens. */
     RespConnection(int port) {
         client = RawClient.connect(port);
     }
@@ -32,12 +32,12 @@ class RespConnection implements Server {
         return Reply.read(new ByteArrayInputStream(client.bytes()));
     }
 
-    /** Whether there is something to receive. */
+    /** Returns whether unread data is available. */
     boolean hasMore() throws IOException {
         return client.hasMore();
     }
 
-    /** The bytes of a reply, one char a byte. */
+    /** Returns the raw reply, one char per byte. */
     String raw(String... request) throws IOException {
         client.send(request);
         return new String(client.bytes(), StandardCharsets.ISO_8859_1);
@@ -48,7 +48,7 @@ class RespConnection implements Server {
         call("HELLO", String.valueOf(version));
     }
 
-    /** Real time passes here: a real server has no other. */
+    /** Waits in real time, because a real server has no virtual clock. */
     @Override
     public void pass(long millis) {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

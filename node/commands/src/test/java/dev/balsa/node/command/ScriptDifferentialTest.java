@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random scripts in our engine and in a redis-server, in RESP2 and RESP3: every reply is the same, errors with their
- * positions included. The seed is printed and a failure is replayed with -Dbalsa.seed=...
+ * Runs random scripts in Balsa's engine and in a redis-server, in RESP2 and RESP3. All replies must match, including
+ * errors and their positions. The seed is printed; -Dbalsa.seed=... replays a failure.
  */
 @Integration
 class ScriptDifferentialTest {
@@ -43,7 +43,7 @@ class ScriptDifferentialTest {
         assertThat(failures).isBetween(SCRIPTS / 20, SCRIPTS * 9 / 10);
     }
 
-    /** Ids of streams tell of a clock. */
+    /** Masks stream IDs, which depend on the clock. */
     private static String shown(Reply reply) {
         return reply.shown().replaceAll("\\d{13}-\\d+", "id");
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ScriptRowsTest {
-    /** A front sends a user's rights along with them; it has only what a node tells of its commands. */
+    /**
+     * A frontend sends the user's ACL permissions with these commands, and knows them only from the node's COMMAND
+     * reply.
+     */
     @Test
     void a_frontend_reports_by_their_flags_which_commands_run_scripts() {
         List<Command> rows = Commands.TABLE.all();

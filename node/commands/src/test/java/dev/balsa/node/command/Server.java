@@ -3,9 +3,9 @@ package dev.balsa.node.command;
 import java.io.IOException;
 import java.util.List;
 
-/** Something that answers commands: our engine in this process, or a redis-server in its own. Owned by one test. */
+/** A server that executes commands: Balsa's engine in this process, or a redis-server process. Owned by one test. */
 interface Server extends AutoCloseable {
-    /** Sends a request and waits for its reply. Arguments are one char a byte. */
+    /** Sends a request and waits for its reply. Arguments hold one char per byte. */
     Reply call(List<String> request) throws IOException;
 
     default Reply call(String... request) throws IOException {
@@ -15,7 +15,7 @@ interface Server extends AutoCloseable {
     /** Chooses RESP2 or RESP3. */
     void protocol(int version) throws IOException;
 
-    /** Whether time stands still here but for {@link #pass}. */
+    /** Returns whether time advances only through {@link #pass}. */
     default boolean hasVirtualTime() {
         return false;
     }

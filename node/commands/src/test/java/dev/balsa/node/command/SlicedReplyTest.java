@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Long replies are of the moment of their read, whatever is written between their slices. */
+/** A long reply reflects the state at the time of its read, regardless of writes between its slices. */
 class SlicedReplyTest {
     private static final long SEED = Seed.of(SlicedReplyTest.class);
     private static final int ELEMENTS = 5_000;
@@ -37,7 +37,7 @@ class SlicedReplyTest {
         state.close();
     }
 
-    /** A reply under way, and what it must become. */
+    /** A reply in progress, and its expected content. */
     private record Reading(String whole, StringBuilder got, SlicedReply rest) {
         boolean advance() {
             RespWriter slice = new RespWriter(1024);
@@ -72,7 +72,7 @@ class SlicedReplyTest {
         }
         for (Reading left : readings) {
             while (left.advance()) {
-                // To the end.
+                // Read to the end.
             }
         }
         if (view != null) {
@@ -80,13 +80,13 @@ class SlicedReplyTest {
         }
         run("DEL set hash list zset");
         while (state.keyspace().reclaim(1_000)) {
-            // Until all is given back.
+            // Reclaim until everything is freed.
         }
         assertThat(state.keyspace().space().deferredBytes()).isZero();
         assertThat(state.keyspace().space().heapBytes()).isZero();
         state.keyspace().clear();
         while (state.keyspace().reclaim(1_000)) {
-            // The tables.
+            // Reclaim the tables.
         }
         assertThat(state.keyspace().usedBytes()).isZero();
     }
@@ -100,7 +100,7 @@ class SlicedReplyTest {
             run("LPUSH list more");
         }
         while (state.keyspace().reclaim(1_000)) {
-            // What was held back.
+            // Reclaim the deferred memory.
         }
         long before = state.keyspace().usedBytes();
         for (int i = 0; i < 1_000; i++) {

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What random requests on streams leave: under snapshots, in files, and in memory when all is gone. */
+/** The state after random stream requests: under snapshots, in files, and in memory after everything is deleted. */
 class StreamStateTest {
     private static final EncodingLimits LIMITS =
             new EncodingLimits(128, 64, 512, 128, 64, 128, 64, -2, 300, 5, 3000);
@@ -100,7 +100,7 @@ class StreamStateTest {
         return requests;
     }
 
-    /** Runs requests at a moment that the round tells; returns what they replied. */
+    /** Runs the requests at a time derived from the round, and returns their replies. */
     private static List<String> run(ReplicaState state, List<List<String>> requests, int round) {
         List<String> replies = new ArrayList<>();
         RespWriter reply = new RespWriter(1024);

@@ -63,12 +63,12 @@ class SyntaxTest {
             byte[] reply = redis.raw("COMMAND", "DOCS").getBytes(StandardCharsets.ISO_8859_1);
             arguments(RespReply.parse(reply), theirs);
         }
-        // The one argument of all that says since when it is deprecated.
+        // The only argument that has a deprecated_since field.
         theirs.computeIfPresent("client|kill", (_, known) -> known.replace(", deprecated_since, 2.8.12", ""));
-        // 7.2 has other names.
+        // 7.2 uses different names.
         theirs.computeIfPresent("acl|cat", (_, known) -> known.replace("categoryname", "category"));
         theirs.computeIfPresent("cluster|meet", (_, known) -> known.replace("cluster_bus_port", "cluster-bus-port"));
-        // 7.2 has given the choice another name than its first one's.
+        // 7.2 no longer names the choice after its first alternative.
         for (String flush : List.of("function|flush", "script|flush")) {
             theirs.computeIfPresent(
                     flush, (_, known) -> known.replace("[name, async, type, oneof", "[name, flush-type, type, oneof"));
@@ -98,7 +98,7 @@ class SyntaxTest {
         return RespReply.parse(reply.copy());
     }
 
-    /** Name and arguments of every command and subcommand that has any. */
+    /** Collects the name and arguments of every command and subcommand that has arguments. */
     private static void arguments(RespReply docs, Map<String, String> found) {
         List<RespReply> commands = items(docs);
         for (int i = 0; i < commands.size(); i += 2) {

@@ -12,29 +12,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /*
- * A transcript is a conversation with a server, written so that it reads like redis-cli:
+ * A transcript is a list of requests and replies in the style of redis-cli:
  *
  *     # free text
  *     > SET key "a value"            a request, quoted as in redis-cli
- *     OK                             its reply: status as it is, "bulk", (integer) 1, (nil), (error) ..., 1) "element",
- *                                    1# key and value of a map in turn, 1~ element of a set
- *     ! resp 3                       RESP3 from here on (a transcript begins with RESP2, database 0, nothing in it)
+ *     OK                             its reply: status unquoted, "bulk", (integer) 1, (nil), (error) ..., 1) "element",
+ *                                    1# alternating keys and values of a map, 1~ element of a set
+ *     ! resp 3                       RESP3 from here on (a transcript starts with RESP2 and an empty database 0)
  *     ! wait 20                      milliseconds pass: virtual time in memory, real time at a real server
  *     ! unordered                    the elements of the next reply may come in any order
- *     ! differs <why>                the next reply is ours (and Redis 7.2's, if the reason says so), not that of the
- *                                    reference server: not compared there
- *     ! moments                      the next reply tells of a clock: compared only where time stands still
+ *     ! differs <why>                the next reply is Balsa's (and Redis 7.2's, if the reason states it), not the
+ *                                    reference server's, and is not compared there
+ *     ! moments                      the next reply depends on a clock, and is compared only under virtual time
  *     ! any <why>                    the next reply may be anything but an error
  *
- * Where time passes, TTL, HTTL and OBJECT IDLETIME may tell of a moment some seconds later than the transcript's.
+ * Under real time, TTL, HTTL and OBJECT IDLETIME may reflect a time a few seconds later than the transcript's.
  *
- * With -Dbalsa.transcripts.rewrite=true the replies are taken from the reference server (those that differ: from our
- * engine) and written back into the file.
+ * With -Dbalsa.transcripts.rewrite=true the replies are taken from the reference server (or from Balsa's engine, where
+ * they differ) and written back into the file.
  */
 
 /** A file of requests and expected replies. */
 final class Transcript {
-    /** One request and what is said of it. */
+    /** One request with its expected reply and annotations. */
     record Step(
             List<String> before,
             List<String> request,
@@ -81,12 +81,12 @@ final class Transcript {
         return List.copyOf(steps);
     }
 
-    /** The same file, read again. */
+    /** Reads the same file again. */
     Transcript again() {
         return new Transcript(file);
     }
 
-    /** Plays the transcript; answers one text for each step whose reply is not the expected one. */
+    /** Plays the transcript and returns one message for each step with an unexpected reply. */
     List<String> play(Server server, boolean reference) throws IOException {
         List<String> wrong = new ArrayList<>();
         begin(server);
@@ -105,7 +105,7 @@ final class Transcript {
         return wrong;
     }
 
-    /** Plays the transcript against both and writes the replies into the file. */
+    /** Plays the transcript against both servers and writes the replies into the file. */
     void rewrite(Server reference, Server ours) throws IOException {
         begin(reference);
         begin(ours);
@@ -141,7 +141,7 @@ final class Transcript {
         pass(step, server);
     }
 
-    /** Lets the time pass that passes before a step. */
+    /** Performs the waits that precede a step. */
     static void pass(Step step, Server server) throws IOException {
         for (String line : step.before()) {
             if (line.startsWith("! wait ")) {
@@ -150,7 +150,7 @@ final class Transcript {
         }
     }
 
-    /** Whether a reply that tells how long something lasts yet, or was unused, differs by the time that has passed. */
+    /** Returns whether a TTL or idle time differs from the expected one only by elapsed time. */
     private static boolean isLater(String shown, Step step) {
         String request = String.join(" ", step.request());
         List<String> got = shown.lines().toList();

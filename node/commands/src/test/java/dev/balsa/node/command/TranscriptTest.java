@@ -15,14 +15,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays the transcripts: against our engine always, against a redis-server where one is installed. */
+/** Plays the transcripts against Balsa's engine, and against a redis-server if one is installed. */
 class TranscriptTest {
     static final Path DIRECTORY = Path.of("../commands/src/test/resources/commands");
 
-    /** 2026-01-01; transcripts name no moments between this and 2096. */
+    /** 2026-01-01. Transcripts contain no times between this date and 2096. */
     private static final long NOW_MILLIS = 1_767_225_600_000L;
 
-    /** Balsa replies as Redis 7.0 does here: with its RDB version in payloads. */
+    /** Transcripts in which Balsa replies as Redis 7.0 does: payloads carry its RDB version. */
     private static final Set<String> AS_IN_7_0 = Set.of("dump.txt", "function-dump.txt");
 
     private static final Map<Reference, RedisConnection> SERVERS = new EnumMap<>(Reference.class);

@@ -28,10 +28,10 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Nanoseconds per operation of what holds the keys: a million of 16 bytes with values of 64 (SlotTable, Blobs, Slabs),
- * of which half have a deadline (ExpiryIndex), marks of WATCH, and Waiters.
+ * Nanoseconds per operation of the keyspace structures: a million 16-byte keys with 64-byte values (SlotTable, Blobs,
+ * Slabs), half of them with a TTL (ExpiryIndex), WATCH marks, and Waiters.
  *
- * <p>Run {@link #main} with the test class path; its arguments are a filter of names.
+ * <p>Run {@link #main} with the test class path; its arguments filter the benchmarks by name.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -132,7 +132,7 @@ public class KeyspaceBenchmark {
         state.marks().leave(0, key, 0, key.length, id);
     }
 
-    /** As one of {@link #WAITING} clients, each at a list of its own. */
+    /** Blocks and unblocks one client among {@link #WAITING} others, each blocked on its own list. */
     @Benchmark
     public void waitAndLeave() {
         byte[] key = any();
@@ -142,7 +142,7 @@ public class KeyspaceBenchmark {
         waiters.remove(waiters.queue(place, waiters.topics(place).getFirst()).getLast());
     }
 
-    /** A page of memory is given back to the system and written again. */
+    /** Returns a page of memory to the operating system and writes to it again. */
     @Benchmark
     public void giveBackAndTouch() {
         space.giveBack(0, 4096);

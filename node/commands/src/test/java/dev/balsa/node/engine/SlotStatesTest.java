@@ -20,30 +20,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One slot moves from a group to another, and everything happens that can: its value changes, leaders of the source
- * change at any moment, messages to the target come late, repeated, in another order, or never. All states are gone
- * through. What is sent stays sent, so repeating and losing need no steps of their own.
+ * Exhaustively model-checks the migration of one slot between two groups. The value changes, the source's leader
+ * changes at any time, and messages to the target are delayed, duplicated, reordered or lost. Sent messages remain
+ * deliverable forever, so duplication and loss need no separate steps.
  */
 class SlotStatesTest {
     private static final int WRITES = 2;
     private static final int NOTHING = 3;
     private static final BitSet SLOT = BitSet.valueOf(new long[] {1});
 
-    /** What somebody could get wrong; the search must find each. */
+    /** Planted protocol bugs; the search must find each. */
     enum Mistake {
         NONE, RESUMES_BY_A_TIMEOUT, OWNS_WITHOUT_FENCE, TAKES_TWICE, PIECES_OF_ANOTHER_ATTEMPT, PIECES_OUT_OF_ORDER,
         FORGETS_A_REFUSAL
     }
 
     /**
-     * Everything that counts.
+     * The complete state of the model.
      *
-     * @param source state of the source's slots, by its number; {@code target}: the other's
-     * @param value at the source; {@code copied}: at the target, -1 = none
-     * @param written how often a client was told that its write is done
-     * @param leader of the source: each makes one attempt, which has its number
-     * @param pieces sent by each leader, by digits of ten; {@code last}: what it saw at its fence, 0 = none yet
-     * @param sent messages to the target, one bit each; {@code heard}: answers
+     * @param source the number of the source's slot state; {@code target} is that of the target
+     * @param value the value at the source; {@code copied} is the value at the target, -1 = none
+     * @param written the number of acknowledged writes
+     * @param leader the source's leader; each leader makes one attempt, which has the leader's number
+     * @param pieces the pieces sent, one decimal digit per leader; {@code last} is what each saw at its fence, 0 = none
+     *     yet
+     * @param sent the messages to the target, one bit each; {@code heard} holds the replies
      */
     private record World(int source, int target, int value, int copied, int written, int leader, int pieces, int dirty,
             int last, long sent, int heard) {}
@@ -65,7 +66,7 @@ class SlotStatesTest {
         assertThat(search()).isNotNull();
     }
 
-    /** The first state in which something is wrong. */
+    /** Returns the first state that violates an invariant. */
     private @Nullable World search() {
         SlotStates empty = new SlotStates();
         empty.begin(new BitSet());
@@ -103,7 +104,7 @@ class SlotStatesTest {
         return ask(state, "holds", slots -> slots.holds(0) ? 1 : 0)[1] == 1;
     }
 
-    // -- what can happen ------------------------------------------------------------------------------------------
+    // -- transitions ----------------------------------------------------------------------------------------------
 
     private List<World> after(World now) {
         List<World> all = new ArrayList<>();
@@ -131,7 +132,7 @@ class SlotStatesTest {
         return all;
     }
 
-    /** What only the source's leader can do, because it writes into the log. */
+    /** Adds the transitions that append to the log, which only the source's leader can take. */
     private void lead(World now, List<World> all) {
         int attempt = now.leader;
         int waiting = ask(now.source, "departure",
@@ -161,7 +162,7 @@ class SlotStatesTest {
         }
     }
 
-    /** What an attempt sends, whether its sender still leads or not. */
+    /** Adds the messages that an attempt sends, whether or not its sender is still the leader. */
     private void send(World now, int attempt, List<World> all) {
         boolean begun = (now.heard >>> bit(attempt, 0) & 1) == 1;
         int pieces = now.pieces / (attempt == 1 ? 1 : 10) % 10;
@@ -182,7 +183,7 @@ class SlotStatesTest {
         }
     }
 
-    /** Its replica has applied the fence: what has changed since the last piece is known. */
+    /** The attempt's replica applies the fence, which fixes the changes since the last piece. */
     private static World last(World now, int attempt) {
         int value = (now.dirty & attempt) != 0 ? now.value : NOTHING;
         return new World(now.source, now.target, now.value, now.copied, now.written, now.leader, now.pieces, now.dirty,
@@ -266,9 +267,9 @@ class SlotStatesTest {
                 now.sent, answer < 0 ? now.heard : now.heard | 1 << answer);
     }
 
-    // -- the real class, each step of it once ---------------------------------------------------------------------
+    // -- the real class, with each step memoized ------------------------------------------------------------------
 
-    /** The state after a step, and what it said. */
+    /** Returns the state after a step, and the step's result. */
     private int[] ask(int state, String step, Function<SlotStates, Integer> body) {
         return known.computeIfAbsent(state + step, _ -> {
             SlotStates slots = new SlotStates();

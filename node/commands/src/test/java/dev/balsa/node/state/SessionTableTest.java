@@ -20,7 +20,7 @@ class SessionTableTest {
         Objects.requireNonNull(in.find(id)).ran(number, bytes, bytes.length, millis);
     }
 
-    /** What RESUME says; number 0 is what it has forgotten. */
+    /** Returns the replies that RESUME reports, by sequence number. Key 0 holds the highest forgotten number. */
     private static Map<Long, String> resumed(SessionTable of, long id, long from) {
         Map<Long, String> known = new TreeMap<>();
         long forgotten = of.resume(id, from, 0,

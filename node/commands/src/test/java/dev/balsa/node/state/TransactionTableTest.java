@@ -54,7 +54,7 @@ class TransactionTableTest {
     @Test
     void a_command_is_refused_for_its_age_before_its_mark_is_forgotten() {
         assertThat(transactions.outcome(1, NOW)).isNull();
-        // Asking for another one drops old marks.
+        // A query for another transaction drops old marks.
         assertThat(transactions.outcome(2, NOW + HOUR + 1)).isNull();
         assertThat(transactions.mayCommit(1, NOW, NOW + HOUR + 1)).isFalse();
         assertThat(transactions.mayCommit(3, NOW + HOUR, NOW + HOUR + 1)).isTrue();

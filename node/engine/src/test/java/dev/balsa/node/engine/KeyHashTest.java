@@ -47,7 +47,7 @@ class KeyHashTest {
         for (int count : buckets) {
             chiSquare += (count - expected) * (count - expected) / expected;
         }
-        // 1,023 degrees of freedom: mean 1,023, standard deviation 45; five of them to each side.
+        // 1,023 degrees of freedom: mean 1,023, standard deviation 45. The bounds are five standard deviations.
         assertThat(chiSquare).isBetween(800.0, 1250.0);
     }
 

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures what the design promises: bytes a key, time of GET and SET, a snapshot under load, loading. Run by hand:
- * {@code java ... dev.balsa.node.engine.KeyspaceMeasurement [keys] [value bytes] [SETs a second]}. Times of operations
- * are the thread's CPU time, so that a busy machine disturbs them less.
+ * Measures the design goals: bytes per key, latency of GET and SET, a snapshot under load, and loading. Run manually:
+ * {@code java ... dev.balsa.node.engine.KeyspaceMeasurement [keys] [value bytes] [SETs per second]}. Operations are
+ * timed in thread CPU time, which a busy machine affects less.
  */
 final class KeyspaceMeasurement {
     private static final int KEY_BYTES = 16;

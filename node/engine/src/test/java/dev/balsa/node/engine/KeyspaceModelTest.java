@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random operations on a checked keyspace and on java.util maps must look the same, also through a snapshot taken in
- * the middle.
+ * Random operations on a checked keyspace and on java.util maps must give the same results, also when read through a
+ * snapshot taken midway.
  */
 class KeyspaceModelTest {
     private static final int DATABASES = 3;
@@ -33,7 +33,7 @@ class KeyspaceModelTest {
     private @Nullable Snapshot snapshot;
     private List<Map<String, Value>> frozen = List.of();
 
-    /** What the model knows of a key: text in ISO 8859-1. */
+    /** A key's state in the model. The text is in ISO 8859-1. */
     private record Value(String text, long deadline) {}
 
     private enum Operation {

@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Lists under keys: their forms, what views see of them, what they take. -Dbalsa.seed=... replays a run. */
+/** Lists in a keyspace: encodings, snapshot views and memory use. -Dbalsa.seed=... replays a run. */
 class ListsTest {
     private static final long SEED = Seed.of(ListsTest.class);
     private static final int KEYS = 60;
@@ -135,7 +135,7 @@ class ListsTest {
         while (keyspace.reclaim(1_000)) {}
     }
 
-    /** Tables of keys and of large values keep their size. */
+    /** Excludes the tables of keys and of large values, which do not shrink. */
     private long usedWithoutLists() {
         return keyspace.usedBytes() - keyspace.large().usedBytes() - db.tableBytes();
     }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random changes of sets and hashes on a checked keyspace and on java.util collections look the same, through every
- * form, through snapshots, and after loading a file. Limits are low, so that values change their form often.
+ * Random changes to sets and hashes give the same results on a checked keyspace and on java.util collections, in every
+ * encoding, through snapshots, and after loading a file. The limits are low, so that encodings change often.
  */
 class SetsAndHashesTest {
     private static final long SEED = Seed.of(SetsAndHashesTest.class);
@@ -39,7 +39,7 @@ class SetsAndHashesTest {
     private final Random random = new Random(SEED);
     private final Map<String, Set<String>> sets = new TreeMap<>();
     private final Map<String, Map<String, String>> hashes = new TreeMap<>();
-    /** By key and field. */
+    /** Expiry times by key and field. */
     private final Map<String, Long> deadlines = new TreeMap<>();
     private long now = 1_000;
 
@@ -157,7 +157,7 @@ class SetsAndHashesTest {
                         advance(first);
                         second.time(now, now);
                     }
-                    // When dead fields are removed is each replica's own affair.
+                    // Each replica removes expired fields on its own schedule.
                     second.removeDue(random.nextInt(3));
                 }
                 assertThat(inOrder(second)).isEqualTo(inOrder(first));
@@ -179,7 +179,7 @@ class SetsAndHashesTest {
         change(keyspace, sets, hashes, true);
     }
 
-    /** @param modelled whether the maps are the model; otherwise they are thrown away */
+    /** @param modelled whether the maps are the model; otherwise they are discarded */
     private void change(
             Keyspace keyspace,
             Map<String, Set<String>> sets,
@@ -227,7 +227,7 @@ class SetsAndHashesTest {
         hashes.values().removeIf(Map::isEmpty);
     }
 
-    /** Lets time pass; what died is taken out of the model. */
+    /** Advances the time and removes expired fields from the model. */
     private void advance(Keyspace keyspace) {
         now += random.nextInt(30);
         keyspace.time(now, now);
@@ -315,7 +315,7 @@ class SetsAndHashesTest {
         return n < 19 ? "m" + random.nextInt(20) : "long" + "x".repeat(random.nextInt(300));
     }
 
-    // -- what is there ------------------------------------------------------------------------------------------
+    // -- contents -----------------------------------------------------------------------------------------------
 
     private void compare(Keyspace keyspace) {
         try (Snapshot snapshot = keyspace.snapshotOpen() ? null : keyspace.snapshot()) {
@@ -356,7 +356,7 @@ class SetsAndHashesTest {
         return all.toString();
     }
 
-    /** What a view holds, read as a file would be written: by loading one. */
+    /** Returns the contents of a view by saving it to a file and loading that. */
     private String shown(Snapshot snapshot) {
         Path file = directory.resolve("view");
         try (Keyspace loaded = keyspace()) {
@@ -383,7 +383,7 @@ class SetsAndHashesTest {
         }
     }
 
-    /** Keys, forms and elements in their order. */
+    /** Returns the keys, encodings and elements in iteration order. */
     private static List<String> inOrder(Keyspace keyspace) {
         List<String> all = new ArrayList<>();
         Database db = keyspace.database(0);

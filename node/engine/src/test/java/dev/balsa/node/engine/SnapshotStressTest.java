@@ -22,8 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A second thread reads views while the first one writes as fast as it can; freed memory is overwritten at once
- * (checked keyspace).
+ * A second thread reads views while the first writes at full speed. Freed memory is overwritten immediately (checked
+ * keyspace).
  */
 class SnapshotStressTest {
     private static final int KEYS = 20_000;

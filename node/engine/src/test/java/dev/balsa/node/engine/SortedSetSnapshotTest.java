@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A second thread reads views of sorted sets while the first one changes them; freed memory is overwritten at once. */
+/** A second thread reads views of sorted sets while the first changes them. Freed memory is overwritten immediately. */
 class SortedSetSnapshotTest {
     private static final int SETS = 20;
     private static final int MEMBERS = 2_000;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compiled code does what the interpreter does: the same output, the same errors, the same costs to the last byte. */
+/** Compiled code matches the interpreter: the same output, the same errors, and exactly the same costs. */
 class CompiledTest {
     private static final long SEED = Seed.of(CompiledTest.class);
     private static final int PROGRAMS = Integer.getInteger("balsa.programs", 300);

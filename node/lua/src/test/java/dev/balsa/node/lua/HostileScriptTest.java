@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts that mean harm end within their budget, with the same text each time. */
+/** Hostile scripts end within their budget, with the same output each time. */
 class HostileScriptTest {
     private static final Limits SMALL = new Limits(20_000_000, 64L << 20, 20_000, 16 << 20);
 
@@ -61,7 +61,7 @@ class HostileScriptTest {
         assertThat(always(script)).startsWith("error: ");
     }
 
-    /** How it ends, which is the same every time. */
+    /** Returns the script's outcome, after asserting that a second run gives the same one. */
     private static String always(String script) {
         String first = LuaHost.run(script, SMALL);
         assertThat(LuaHost.run(script, SMALL)).isEqualTo(first);

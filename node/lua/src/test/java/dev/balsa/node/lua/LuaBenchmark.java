@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Times pieces of Lua, compiled, in the interpreter, and in Debian's lua5.1, to be run by hand. Arguments: which (none:
- * all). Each line: milliseconds of the first run and the median of the later ones.
+ * Times Lua snippets compiled, interpreted and in Debian's lua5.1. Run manually; the arguments select snippets
+ * (default: all). Each line shows the milliseconds of the first run and the median of the later ones.
  */
 public final class LuaBenchmark {
     private static final long SECONDS = Long.getLong("balsa.seconds", 6);
@@ -86,7 +86,7 @@ public final class LuaBenchmark {
         }
     }
 
-    /** What it takes to compile functions: of generated programs, each with dozens. */
+    /** Measures the time to compile functions, using generated programs with dozens of functions each. */
     private static void compiling() {
         List<Double> micros = new ArrayList<>();
         int tooLong = 0;
@@ -116,7 +116,7 @@ public final class LuaBenchmark {
         return later[later.length / 2];
     }
 
-    /** Both ways in turn, so that what they share is as warm for the one as for the other. */
+    /** Alternates between the two modes, so that their shared code is equally warm for both. */
     private static double[][] here(String piece) {
         Chunk compiled = LuaSource.compile(LuaString.of(piece), "=main", new Budget(Limits.DEFAULT));
         Chunk interpreted = LuaSource.compile(LuaString.of(piece), "=main", new Budget(Limits.DEFAULT));

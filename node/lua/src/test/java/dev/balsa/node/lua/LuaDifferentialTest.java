@@ -13,10 +13,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same programs here and in Debian's lua5.1: what they print must be the same bytes, errors included. */
+/** Runs the same programs in Balsa and in Debian's lua5.1. The output must be identical, including errors. */
 @Integration
 class LuaDifferentialTest {
-    /** A collection would take the keys of strings without values away, whenever it comes. */
+    /** Stops the garbage collector, which would drop string keys without values at unpredictable times. */
     private static final String HOST = """
             collectgarbage("stop")
             local f, e = loadstring(io.open(arg[1], "rb"):read("*a"), "=main")
@@ -44,7 +44,7 @@ class LuaDifferentialTest {
     }
 
     private void same(String source) throws IOException, InterruptedException {
-        // What sign the machine gives to what is no number, C prints; here it is always the same.
+        // C prints the machine-dependent sign of a NaN; Balsa always prints the same sign.
         String expected = real(source).replaceAll("(?<![\\w-])nan\\b", "-nan");
         String[] lines = source.split("\n", -1);
         String[] wanted = expected.split("\n", -1);

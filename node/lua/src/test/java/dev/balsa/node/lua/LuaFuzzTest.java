@@ -7,8 +7,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that were generated, and such as were then damaged: each ends in its budget, by nothing but an error of Lua
- * or a limit, and the same way in the interpreter and compiled. {@code -Dbalsa.fuzz.seconds=600} looks longer.
+ * Runs generated programs and mutations of them. Each must end within its budget, fail only with a Lua error or a
+ * limit, and behave identically when interpreted and compiled. {@code -Dbalsa.fuzz.seconds=600} lengthens the run.
  */
 class LuaFuzzTest {
     private static final long SEED = Seed.of(LuaFuzzTest.class);

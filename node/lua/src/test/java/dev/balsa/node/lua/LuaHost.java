@@ -12,11 +12,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Runs scripts as Debian's lua5.1 runs them: what they print, and the message of the error that ended them. */
+/** Runs scripts as Debian's lua5.1 does, and captures their output and the message of an uncaught error. */
 final class LuaHost {
     private LuaHost() {}
 
-    /** What a script prints; its error after it, in a line of its own. */
+    /** Returns the script's output, followed by its error on a separate line. */
     static String run(String source) {
         return run(source, Limits.DEFAULT);
     }
@@ -25,7 +25,7 @@ final class LuaHost {
         return onDeepStack(() -> ran(source, limits, CompileState.COMPILE_AFTER, false));
     }
 
-    /** What a script prints, and what it has used of its budget. */
+    /** Returns the script's output and the budget that it used. */
     static String measured(String source, Limits limits, int compileAfter) {
         return onDeepStack(() -> ran(source, limits, compileAfter, true));
     }
@@ -73,7 +73,7 @@ final class LuaHost {
         return new LuaState(g.environment(), limits, 0, () -> 0);
     }
 
-    /** Runs the files that are named, for comparisons by hand. */
+    /** Runs the named files, for manual comparisons. */
     public static void main(String[] files) throws IOException {
         for (String file : files) {
             byte[] source = Files.readAllBytes(Path.of(file));

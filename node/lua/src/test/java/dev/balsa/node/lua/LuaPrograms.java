@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes programs: loops in loops, functions in functions, coroutines, metatables, values of every type where numbers
- * are more usual. They end by themselves as a rule; a limit ends the rest. What they compute they print.
+ * Generates programs with nested loops and functions, coroutines, metatables, and values of every type where numbers
+ * are expected. Most terminate; a limit ends the rest. The programs print their results.
  */
 final class LuaPrograms {
     private static final int DEPTH_MAX = 4;

@@ -2,9 +2,9 @@ package dev.balsa.node.lua;
 
 import java.util.Random;
 
-/** Makes programs of one line that build and change a table with holes, and print its lengths in between. */
+/** Generates one-line programs that build and change a table with holes, and print its length along the way. */
 final class LuaTables {
-    /** Comes before the programs, and prints a line of its own. */
+    /** A prelude for the programs, which prints one line itself. */
     static final String HEAD = "local function pass(...) return ... end "
             + "local function show(t, s) local keys = '' "
             + "for k, v in pairs(t) do keys = keys .. (k == 0 and 0 or tostring(k)) .. ' ' end "

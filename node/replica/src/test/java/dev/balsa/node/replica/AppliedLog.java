@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** The state of a replica to which a test gives the entries of the log itself. Owned by the test's thread. */
+/** The state of a replica to which the test applies log entries directly. Owned by the test's thread. */
 final class AppliedLog implements AfterEachCallback {
     private static final long MEMORY_BYTES = 1L << 30;
 
@@ -27,12 +27,12 @@ final class AppliedLog implements AfterEachCallback {
         runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
     }
 
-    /** As all entries so far have left it. */
+    /** Returns the state after all entries so far. */
     ReplicaState state() {
         return state;
     }
 
-    /** The next entry, with the log's time at which it was written. */
+    /** Applies the next entry, with the given log time. */
     void apply(long millis, Args... commands) {
         EntryWriter entry = new EntryWriter();
         entry.reset();
@@ -42,7 +42,7 @@ final class AppliedLog implements AfterEachCallback {
         runner.apply(++index, 1, entry.finish(millis, 0));
     }
 
-    /** Goes on with what a snapshot has kept, as after a restart. */
+    /** Replaces the state with one loaded from a snapshot, as after a restart. */
     void restart(Path directory) throws IOException {
         try (StateSnapshot view = state.snapshot()) {
             SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));

@@ -42,7 +42,7 @@ class ApplyQueueTest {
                 applied.incrementAndGet();
             });
         }
-        // What is scheduled runs in a turn of its own, as what comes from sockets does.
+        // A scheduled task runs in a separate event loop iteration, as socket input does.
         CompletableFuture<Integer> turn = new CompletableFuture<>();
         var _ = loop.schedule(() -> turn.complete(applied.get()), 0, TimeUnit.NANOSECONDS);
         CompletableFuture<Integer> after = CompletableFuture.supplyAsync(applied::get, queue);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** BALSA SETGROUPS: what is to become of the groups. */
+/** BALSA SETGROUPS, which sets the desired state of the groups. */
 final class ClusterSpecTest {
     @RegisterExtension
     final AppliedLog log = new AppliedLog(1);

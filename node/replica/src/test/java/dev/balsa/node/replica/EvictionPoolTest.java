@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which keys are chosen, by each policy. */
+/** The keys that each eviction policy chooses. */
 class EvictionPoolTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final int KEYS = 1000;
@@ -35,7 +35,7 @@ class EvictionPoolTest {
     @Test
     void the_least_recently_used_go_first() {
         fill(EvictionPolicy.ALLKEYS_LRU);
-        // Key i was last used i seconds ago. With Redis' five samples nearly all that go are of the older half.
+        // Key i was last used i seconds ago. With Redis' five samples, nearly all evicted keys are in the older half.
         long old = evict(EvictionPolicy.ALLKEYS_LRU, 200).stream().filter(i -> i >= KEYS / 2).count();
         assertThat(old).isGreaterThan(185);
     }
@@ -47,14 +47,14 @@ class EvictionPoolTest {
         for (int i = 0; i < KEYS / 2; i++) {
             database.setFrequency(find(i), 100);
         }
-        // The first five samples are all of the frequent half once in 32 times; with more candidates it hardly happens.
+        // Once in 32 times all of the first five samples are frequent keys; with more candidates this is rare.
         assertThat(evict(EvictionPolicy.ALLKEYS_LFU, 200).stream().filter(i -> i < KEYS / 2).count()).isLessThan(6);
     }
 
     @Test
     void what_expires_next_goes_first() {
         fill(EvictionPolicy.VOLATILE_TTL);
-        // Keys with an odd number die after i hours.
+        // Keys with an odd number expire after i hours.
         List<Integer> gone = evict(EvictionPolicy.VOLATILE_TTL, 100);
         assertThat(gone).allMatch(i -> i % 2 == 1);
         assertThat(gone.stream().filter(i -> i < KEYS / 2).count()).isGreaterThan(90);
@@ -84,7 +84,7 @@ class EvictionPoolTest {
         return find(i) == Keyspace.MISSING ? 0 : keyspace.database(0).idleSeconds(find(i));
     }
 
-    /** Key i is as long unused as i says; odd ones have deadlines. */
+    /** Key i has been idle for i seconds; odd keys have a TTL. */
     private void fill(EvictionPolicy policy) {
         keyspace.accessPolicy(policy.access());
         keyspace.time(NOW, NOW);
@@ -96,7 +96,7 @@ class EvictionPoolTest {
         }
     }
 
-    /** Evicts so many, or all that may go; returns their numbers. */
+    /** Evicts {@code count} keys, or all evictable keys if there are fewer, and returns their numbers. */
     private List<Integer> evict(EvictionPolicy policy, int count) {
         List<Integer> gone = new ArrayList<>();
         EvictionPool.Victim victim = pool.next(keyspace, policy, 5);

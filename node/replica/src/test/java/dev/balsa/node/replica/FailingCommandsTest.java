@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Commands whose code throws somewhere in the middle end no replica, and leave all of them with the same state, also
- * those that are restored or begin anew. The seed is printed and a failure is replayed with -Dbalsa.seed=...
+ * A command that throws midway terminates no replica and leaves all replicas in the same state, including those that
+ * are restored or start from scratch. The seed is printed; -Dbalsa.seed=... replays a failure.
  */
 class FailingCommandsTest {
     private static final int ENTRIES = Integer.getInteger("balsa.entries", 3_000);

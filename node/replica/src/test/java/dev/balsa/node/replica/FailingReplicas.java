@@ -26,13 +26,13 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Three replicas that apply one log whose commands fail at random places: one always did, one has a snapshot open half
- * of the time, one is restored from a snapshot now and then. Run by {@link FailingCommandsTest} within
+ * Three replicas that apply one log whose commands fail at random points. One runs undisturbed, one has a snapshot open
+ * half of the time, and one is periodically restored from a snapshot. Run by {@link FailingCommandsTest} within
  * {@link FaultyCode}.
  */
 public final class FailingReplicas {
     private static final int COMPARED_EVERY = 100;
-    /** To find the entry of a difference: from here on all are looked at. */
+    /** From this index on, the replicas are compared after every entry, to locate a divergence. */
     private static final int LOOKED_FROM = Integer.getInteger("balsa.from", Integer.MAX_VALUE);
     private static final String SCRIPT = "for i, v in ipairs(ARGV) do redis.pcall('append', 'string1', v) end "
             + "return redis.pcall(unpack(ARGV))";
@@ -44,7 +44,7 @@ public final class FailingReplicas {
     private final List<Entry> log = new ArrayList<>();
     private long nowMillis = 1_800_000_000_000L;
 
-    /** @param fault which call of the entry's commands fails, 0 = none */
+    /** @param fault the number of the call that fails within the entry's commands, 0 = none */
     private record Entry(ByteBuffer bytes, long fault) {}
 
     private FailingReplicas(long seed, Path directory) {
@@ -53,7 +53,7 @@ public final class FailingReplicas {
         this.directory = directory;
     }
 
-    /** Returns how many commands have failed. */
+    /** Returns the number of failed commands. */
     public static long run(long seed, int entries, Path directory) throws IOException {
         FailingReplicas replicas = new FailingReplicas(seed, directory);
         replicas.apply(entries);
@@ -150,7 +150,7 @@ public final class FailingReplicas {
             Faults.after(0);
         }
         while (runner.keyspace().reclaim(64)) {
-            // Whatever was left half done is freed like everything else.
+            // Partially built values are freed like any others.
         }
         runner.keyspace().removeDue(3);
     }

@@ -1,23 +1,23 @@
 package dev.balsa.node.replica;
 
-/** Where the code of {@link FaultyCode} fails. Owned by the test's thread. */
+/** Controls where the code loaded by {@link FaultyCode} fails. Owned by the test's thread. */
 public final class Faults {
     private static long left;
     private static long thrown;
 
     private Faults() {}
 
-    /** Has the call after {@code calls} others fail, 0 = none. */
+    /** Makes call number {@code calls} fail, counting from 1; 0 = none. */
     static void after(long calls) {
         left = calls;
     }
 
-    /** How many calls have failed. */
+    /** Returns the number of failed calls. */
     static long thrown() {
         return thrown;
     }
 
-    /** Stands before each call that the code of a command makes. */
+    /** Injected before each call that a command's code makes. */
     public static void pass() {
         if (left > 0 && --left == 0) {
             thrown++;

@@ -12,13 +12,13 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
 /**
- * Loads the product's classes once more, and with them commands whose code fails wherever a test wants it to: before
- * each call of another class stands a call of {@link Faults#pass}. The product itself knows nothing of it.
+ * Reloads the product's classes and instruments the commands for fault injection: a call to {@link Faults#pass} is
+ * inserted before each call to another class. The product itself needs no hooks.
  */
 final class FaultyCode extends ClassLoader {
     private static final String OURS = "dev.balsa.";
     private static final String COMMANDS = "dev.balsa.node.command.";
-    /** What runs commands, and what each replica compiles when it first needs it. */
+    /** Not instrumented: the classes that run commands, and code that each replica compiles on first use. */
     private static final List<String> SOUND =
             List.of("Call", "Execution", "FailedCommandRepair", "ReadyKeys", "SessionTracker",
             "CommandSlots", "CommandTable", "Scripting", "ScriptGlobals", "CompiledScript", "FunctionIndex",

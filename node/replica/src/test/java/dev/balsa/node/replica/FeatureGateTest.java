@@ -17,7 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scripts store what every member of their group would store, also one of an older version. */
+/**
+ * Scripts store the same values that every member of their group would store, including members of an older release.
+ */
 class FeatureGateTest extends LoopSteps {
     private static final MemberFormats OLD = new MemberFormats(Feature.LONG_COMMANDS.format(), true);
     private static final MemberFormats NEW = new MemberFormats(Feature.LARGE_VALUE_MIGRATION.format(), true);
@@ -59,7 +61,7 @@ class FeatureGateTest extends LoopSteps {
         stored();
         assertThat(group.state().features().contains(Feature.LEVEL_3)).isFalse();
 
-        // The leader notices by itself, and records it without a client's write.
+        // The leader detects the new version and records it without a client's write.
         onLoop(() -> raft.formats = new MemberFormats(Feature.LEVEL_3.format(), true));
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         onLoop(() -> {
@@ -145,7 +147,7 @@ class FeatureGateTest extends LoopSteps {
         });
     }
 
-    /** What a script leaves that writes a tenth. */
+    /** Returns the value stored by a script that writes one tenth. */
     private String stored() {
         submit();
         onLoop(() -> {

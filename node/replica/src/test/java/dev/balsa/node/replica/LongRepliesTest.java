@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever waits for the rest of a long reply hears how it ends. */
+/** A client that waits for the rest of a long reply is notified of its outcome. */
 @Timeout(30)
 class LongRepliesTest {
     private final EventLoop loop = new DefaultEventLoop();
@@ -32,7 +32,7 @@ class LongRepliesTest {
         assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(20, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Takes everything at once. */
+    /** Accepts every part immediately. */
     private final class Reader extends FakeRequest {
         private final CompletableFuture<String> end = new CompletableFuture<>();
 

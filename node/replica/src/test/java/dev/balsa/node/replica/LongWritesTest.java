@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes that go through the log in parts: a leader, and a follower that applies the same entries. */
+/** Writes that are replicated in parts, on a leader and on a follower that applies the same entries. */
 class LongWritesTest extends LoopSteps {
     private static final String LONG = "0123456789abcdef".repeat(100_000);
 
@@ -174,7 +174,7 @@ class LongWritesTest extends LoopSteps {
         });
     }
 
-    /** On the loop, which goes on freeing what the group has let go. */
+    /** Runs on the event loop, which keeps freeing the memory that the group has released. */
     private String digest(EntryRunner of) {
         return loop.submit(() -> {
             try (StateSnapshot view = of.state().snapshot()) {
@@ -190,7 +190,7 @@ class LongWritesTest extends LoopSteps {
         return ref == Keyspace.MISSING ? 0 : database.valueLength(ref);
     }
 
-    /** A request that writes down what becomes of it. */
+    /** A request that records its outcome. */
     private final class Asked extends FakeRequest {
         private final String name;
 

@@ -14,13 +14,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** Tests of a group whose loop and log do what the test says, step by step. */
+/** Base class for tests that drive a group's event loop and log step by step. */
 abstract class LoopSteps {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     final EventLoop loop = loops.next();
     final ScriptedRaft raft = new ScriptedRaft();
-    /** What became of requests, in order. */
+    /** The outcomes of requests, in order. */
     final List<String> answers = new ArrayList<>();
 
     long index;
@@ -38,7 +38,7 @@ abstract class LoopSteps {
         });
     }
 
-    /** Runs a step as one turn of the loop, and what the turn scheduled after it. */
+    /** Runs a step in one event loop iteration, followed by the tasks that it scheduled. */
     final void onLoop(Runnable step) {
         loop.submit(step).syncUninterruptibly();
         loop.submit(() -> {}).syncUninterruptibly();
@@ -48,7 +48,7 @@ abstract class LoopSteps {
         await().until(() -> loop.submit(condition).get());
     }
 
-    /** A majority has confirmed the leader for the reads that wait. */
+    /** Completes a ReadIndex round: a quorum has confirmed the leader for the pending reads. */
     final void roundReady() {
         awaitOnLoop(() -> !raft.rounds.isEmpty());
         raft.rounds.remove().ready(index);
@@ -56,7 +56,7 @@ abstract class LoopSteps {
         onLoop(() -> {});
     }
 
-    /** A node without limits and neighbours. */
+    /** A node without limits or peers. */
     static class Surroundings implements GroupEnvironment {
         private final LongSupplier wallMillis;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** BALSA SETMAP: of two who change the cluster's nodes at once, one has to look again. */
+/** BALSA SETMAP: of two concurrent changes to the cluster map, one has to be retried. */
 final class MapCommandTest {
     private static final String ONE = "1".repeat(40);
     private static final String TWO = "2".repeat(40);
@@ -42,7 +42,7 @@ final class MapCommandTest {
 
     @Test
     void only_the_next_map_counts() {
-        // That of the configurations has epoch 1.
+        // The map from the configuration files has epoch 1.
         set(ClusterMapCodec.encode(map(3, ONE)));
         assertThat(log.state().cluster().map().epoch()).isZero();
         set(ClusterMapCodec.encode(map(2, ONE, TWO)));

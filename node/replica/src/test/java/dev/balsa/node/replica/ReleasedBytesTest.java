@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * meant for a checkout of a release.
  */
 
-/** The internal commands have the replies, and leave the snapshot sections, that the released version had. */
+/** The internal commands produce the same replies and snapshot sections as in the previous release. */
 class ReleasedBytesTest {
     private static final Path FILE = Path.of("src/test/resources/released/state-bytes.txt");
     private static final long NOW_MILLIS = 1_767_225_600_000L;

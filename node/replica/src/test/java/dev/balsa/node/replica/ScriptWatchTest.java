@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A script that runs for long, on a leader and then on a follower, which apply the same entries. */
+/** A long-running script on a leader, and then on a follower that applies the same entries. */
 class ScriptWatchTest extends LoopSteps {
     private static final String WITHOUT_END = "while true do end redis.call('SET', 'k', 'v')";
     private static final String LATE = "for i = 1, 2e8 do end return redis.call('SET', 'k', 'v')";
@@ -86,7 +86,7 @@ class ScriptWatchTest extends LoopSteps {
         await().until(() -> !told.isEmpty());
         assertThat(told).singleElement().asString().startsWith("-UNKILLABLE ");
         assertThat(EntryReader.isVerdict(entry)).isFalse();
-        // The node ends: nothing else does.
+        // Only shutting down the node stops this script.
         leader.scripts().close();
     }
 
@@ -94,7 +94,7 @@ class ScriptWatchTest extends LoopSteps {
     void the_loop_goes_on_beside_it_long_before_others_receive_busy() {
         busyMillis = 600_000;
         run(WITHOUT_END);
-        // Only a turn of the loop in the middle of the script runs this.
+        // This task can run only if the event loop is serviced during the script.
         assertThat(loop.submit(() -> leader.scripts().isRunning() && !leader.isBusy()).syncUninterruptibly().getNow())
                 .isTrue();
         ask("SCRIPT", "KILL");
@@ -149,7 +149,7 @@ class ScriptWatchTest extends LoopSteps {
                 42);
     }
 
-    /** Others hear BUSY after a millisecond, or as a test says. */
+    /** Other clients get BUSY after a millisecond, or after the time that the test sets. */
     private final class Impatient extends Surroundings {
         Impatient() {
             super(System::currentTimeMillis);
@@ -161,7 +161,7 @@ class ScriptWatchTest extends LoopSteps {
         }
     }
 
-    /** Never answers the same. */
+    /** Returns a different reply each time. */
     private static final class Talkative implements MessageSink {
         @Override
         public void publish(boolean shard, byte[] channel, byte[] message) {}
@@ -172,7 +172,7 @@ class ScriptWatchTest extends LoopSteps {
         }
     }
 
-    /** Has the leader begin to apply an entry with the script. */
+    /** Makes the leader start applying an entry with the script. */
     private ByteBuffer run(String script) {
         ask("EVAL", script, "1", "k");
         awaitOnLoop(() -> !raft.proposed.isEmpty());
@@ -187,7 +187,7 @@ class ScriptWatchTest extends LoopSteps {
         return next.entry();
     }
 
-    /** What the leader has the log say of the script, as soon as it is committed. */
+    /** Commits and returns the verdict entry that the leader proposes for the script. */
     private ByteBuffer verdict() {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         ByteBuffer entry = raft.proposed.remove().entry();

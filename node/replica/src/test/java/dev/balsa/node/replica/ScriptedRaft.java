@@ -12,14 +12,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A log that commits when the test says so. Owned by the group's loop, where the test runs its steps. */
+/** A log whose commits the test controls. Owned by the group's event loop, on which the test runs its steps. */
 final class ScriptedRaft implements RaftGroup {
     record Proposed(ByteBuffer entry, Proposal proposal) {}
 
     final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
     final ArrayDeque<ReadDone> rounds = new ArrayDeque<>();
     boolean alone;
-    /** The members stay below level 3, so that the leader proposes nothing by itself. */
+    /** The members stay below cluster version 3, so that the leader proposes no entry of its own. */
     MemberFormats formats = new MemberFormats(Feature.LEVEL_3.format() - 1, true);
 
     @Override
@@ -47,7 +47,7 @@ final class ScriptedRaft implements RaftGroup {
         return new Leadership(1, "127.0.0.1:1", true);
     }
 
-    /** Loses the oldest entry. */
+    /** Fails the oldest proposal. */
     void fail(RaftFailure failure) {
         proposed.remove().proposal().failed(failure);
     }

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a slot group promises about order, time and failures, with a log that commits when the test says so. */
+/** A slot group's guarantees for ordering, time and failures, with a log whose commits the test controls. */
 class SlotGroupTest extends LoopSteps {
     private final ReplicaState state = new ReplicaState(16, 1 << 30);
     private long wallMillis = 1_000_000;
-    /** A clock that goes on by a millisecond whenever it is read. */
+    /** A clock that advances by one millisecond on every read. */
     private final AtomicLong nanos = new AtomicLong();
     private final List<Long> tookNanos = new ArrayList<>();
     private Request.@Nullable Rest rest;
@@ -74,7 +74,7 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("INCR", "a"));
         assertThat(raft.proposed).hasSize(1);
         commit();
-        // It may wait a moment for the client that was just answered.
+        // The proposal may be delayed briefly for the client that was just answered.
         awaitOnLoop(() -> raft.proposed.size() == 1);
         commit();
         assertThat(answers).containsExactly("+OK", ":2", ":3");
@@ -191,7 +191,7 @@ class SlotGroupTest extends LoopSteps {
             write("SET", "a", "1");
         });
         assertThat(raft.rounds).hasSize(1);
-        // The entry is committed before the round comes back: its commit answers the read, with the state before the
+        // The entry commits before the ReadIndex round completes. The commit answers the read from the state before the
         // write.
         commit();
         assertThat(answers).containsExactly("$-1", "+OK");
@@ -204,7 +204,7 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> read(true, "GET", "a"));
         commit();
-        // The write has been answered: the read needs a round of its own, or none at all in a group of one.
+        // The write has been answered, so the read needs its own ReadIndex round (none in a single-member group).
         assertThat(raft.rounds).hasSize(1);
         roundReady();
         assertThat(answers).containsExactly("+OK", "$1 1");
@@ -256,7 +256,7 @@ class SlotGroupTest extends LoopSteps {
     void an_idle_leader_moves_log_time_when_a_key_is_due_and_only_then() {
         onLoop(() -> write("SET", "a", "1", "PX", "100"));
         commit();
-        // The index of deadlines knows a new one roughly until housekeeping has sorted it in.
+        // The expiry index holds a new expiry time only approximately until housekeeping has sorted it.
         awaitOnLoop(() -> state.keyspace().nextExpiryMillis() > wallMillis);
         onLoop(group.housekeeping()::tickIfDue);
         assertThat(raft.proposed).isEmpty();
@@ -342,7 +342,7 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> write("SET", "a", "1", "PX", "100"));
         commit();
         onLoop(() -> read(false, "GET", "a"));
-        // Dead by the clock, and no entry has told the log so.
+        // The key has expired by the wall clock, but no entry has advanced the log time.
         wallMillis += 2_000;
         onLoop(group::leaderStop);
         raft.rounds.remove().ready(0);
@@ -481,7 +481,7 @@ class SlotGroupTest extends LoopSteps {
         group.submit(new Asked(args, followsWrite), args);
     }
 
-    /** The oldest entry on its way is committed; it may wait a moment for the client that was just answered. */
+    /** Commits the oldest proposal, which may be delayed briefly for the client that was just answered. */
     private void commit() {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         onLoop(this::applyNext);
@@ -515,7 +515,7 @@ class SlotGroupTest extends LoopSteps {
         }
     }
 
-    /** A request that writes down what becomes of it. */
+    /** A request that records its outcome. */
     private final class Asked extends FakeRequest {
         private final String text;
         private final boolean followsWrite;

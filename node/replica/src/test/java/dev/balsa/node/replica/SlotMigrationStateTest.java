@@ -20,9 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A key whose slot moves is in one group at every moment, and what comes too late is left out on every replica. */
+/** A key in a migrating slot is in exactly one group at all times, and late commands are skipped on every replica. */
 final class SlotMigrationStateTest {
-    /** Of the key "a". */
+    /** The slot of the key "a". */
     private static final String SLOT = "15495";
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
@@ -42,7 +42,7 @@ final class SlotMigrationStateTest {
             applyUnder(state.slots().version(), commands);
         }
 
-        /** @param version of the slots that the leader knew when it took the commands */
+        /** @param version the slots version that the leader knew when it accepted the commands */
         void applyUnder(int version, String... commands) {
             apply(version, List.of(commands).stream().map(command -> Args.of(command.split(" ", -1))).toList());
         }
@@ -78,7 +78,7 @@ final class SlotMigrationStateTest {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Up to the last piece. */
+    /** Runs the migration up to the last piece. */
     private void copy() {
         source.apply("SET a 1", "SET b 2");
         source.apply("BALSA SLOTS ORDER 0-16383 1 " + SLOT);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** When a group saves a snapshot by itself. */
+/** The conditions under which a group takes a snapshot automatically. */
 class SnapshotTriggerTest {
     private static final long MILLISECOND = 1_000_000;
     private static final long GIGABYTE = 1L << 30;

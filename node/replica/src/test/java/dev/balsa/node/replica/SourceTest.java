@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group that follows another server takes each of its changes once, and its time. */
+/** A group that replicates another server applies each of its changes once, and adopts its time. */
 final class SourceTest {
     private static final String ID = "f".repeat(40);
 

@@ -39,7 +39,7 @@ final class StopLeaseTest {
         assertThat(lease()).isEqualTo(first);
         apply(61_000, "BALSA", "LEASE", TWO, "60000");
         assertThat(lease().holder()).isEqualTo(TWO);
-        // Two have seen that it is back: only the first of them gets it.
+        // Two nodes have seen that the holder is back; only the first gets the lease.
         apply(62_000, "BALSA", "LEASE", ONE, "60000", "61000");
         apply(62_000, "BALSA", "LEASE", "3".repeat(40), "60000", "61000");
         assertThat(lease().holder()).isEqualTo(ONE);

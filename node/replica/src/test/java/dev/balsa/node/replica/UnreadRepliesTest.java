@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An entry is applied though the replies to its commands fit no heap: values lie outside of it. */
+/** An entry is applied even if the replies to its commands exceed the heap; the values are stored off-heap. */
 class UnreadRepliesTest {
     private static final int VALUE_BYTES = 100 << 20;
     private static final int READS = 30;
@@ -50,7 +50,7 @@ class UnreadRepliesTest {
         state.close();
     }
 
-    /** The list is made under another name, so that it is there at once. */
+    /** The list is built under another name and renamed, so that it appears all at once. */
     @Test
     void a_client_that_waits_gets_more_than_the_heap_holds() {
         EntryWriter entry = new EntryWriter();

@@ -22,14 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Clients that wait at a replica that leads, with a log that commits when the test says so, and a replica that follows.
- */
+/** Blocked clients on a leader and a follower, with a log whose commits the test controls. */
 class WaitingClientsTest extends LoopSteps {
     private static final String OTHER_LEADER =
             "-UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)";
 
-    /** A clock that goes on by a millisecond whenever it is read. */
+    /** A clock that advances by one millisecond on every read. */
     private final AtomicLong nanos = new AtomicLong();
     private final ReplicaState state = new ReplicaState(new Keyspace(16, 1 << 30, true));
     private final EntryRunner follower = runner(new ReplicaState(new Keyspace(16, 1 << 30, true)));
@@ -102,7 +100,7 @@ class WaitingClientsTest extends LoopSteps {
         ask("second", "BZPOPMIN", "z", "0.25");
         commit();
         wallMillis.addAndGet(500);
-        // The entry of the push has the time of the last deadline.
+        // The entry of the push carries the time of the last deadline.
         ask("pusher", "RPUSH", "k", "a");
         commit();
         assertThat(answers).containsExactly("first *-1", "second *-1", "third *-1", "pusher :1");
@@ -271,7 +269,7 @@ class WaitingClientsTest extends LoopSteps {
         return asked;
     }
 
-    /** All that was asked until now is committed. */
+    /** Commits all requests submitted so far. */
     private void commit() {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         while (!raft.proposed.isEmpty()) {
@@ -292,7 +290,7 @@ class WaitingClientsTest extends LoopSteps {
         follower.apply(index, term, entry);
     }
 
-    /** An entry that another leader has proposed. */
+    /** Applies an entry that another leader has proposed. */
     private void commitOfOthers(String... words) {
         EntryWriter entry = new EntryWriter();
         entry.reset();
@@ -313,7 +311,7 @@ class WaitingClientsTest extends LoopSteps {
         }).syncUninterruptibly().getNow();
     }
 
-    /** A request that writes down what becomes of it. */
+    /** A request that records its outcome. */
     private final class Asked extends FakeRequest {
         private final String name;
         private @Nullable Unblock unblocked;

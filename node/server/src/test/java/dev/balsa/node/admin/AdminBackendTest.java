@@ -25,7 +25,7 @@ class AdminBackendTest {
         for (Command command : Commands.TABLE.all()) {
             for (Command sub : command.subcommands()) {
                 String container = command.word();
-                // BALSA is what the front and the log say to each other; of scripts any group tells.
+                // BALSA is internal to the frontend and the log; any group can answer FUNCTION and SCRIPT.
                 boolean elsewhere = List.of("BALSA", "FUNCTION", "SCRIPT").contains(container);
                 if (!elsewhere
                         && !sub.isServedElsewhere()

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values are the same if clients see the same, whichever way they came to be. */
+/** Values are equal if clients cannot distinguish them, however they were built. */
 class ContentDigestTest {
     private static final long ARENA_BYTES = 1L << 30;
 
@@ -33,7 +33,7 @@ class ContentDigestTest {
         }
     }
 
-    /** @param size of the values: packed, or large */
+    /** @param size the number of elements, which selects the compact or the large encoding */
     private static List<String> members(int size) {
         List<String> commands = new ArrayList<>();
         for (int i = 0; i < size; i++) {
@@ -56,7 +56,7 @@ class ContentDigestTest {
             there.add("XADD stream " + (i + 1) + "-0 f v" + i);
             here.add("XADD stream " + (i + 1) + "-0 f v" + i);
         }
-        // Once large, it stays so.
+        // A value keeps its large encoding once it has been converted.
         here.addAll(List.of("SADD numbers x", "SREM numbers x", "SET text 1", "APPEND text 2"));
         there.add("SET text 12");
         assertThat(digest(here)).isEqualTo(digest(there)).isNotEmpty();

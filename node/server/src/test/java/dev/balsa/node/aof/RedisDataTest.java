@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Directories as a Redis leaves them, and files that are torn, damaged, or of commands that a clock could spoil. */
+/** Data directories written by Redis, and files that are torn, damaged or contain clock-dependent commands. */
 class RedisDataTest {
     private static final RedisData.Names NAMES = RedisData.Names.DEFAULT;
 
@@ -108,7 +108,7 @@ class RedisDataTest {
         assertThatThrownBy(() -> keys(RedisData.at(file))).hasMessageContaining("unknown command 'JSON.SET'");
     }
 
-    /** Redis deletes what died by a command of its own, and until then goes on with the value. */
+    /** Redis logs an explicit deletion for an expired key, and keeps using the value until then. */
     @Test
     void nothing_expires_before_the_end() throws IOException {
         Path file = write("appendonly.aof", "SET a 5 PXAT 1000", "INCR a", "PERSIST a", "SET b 1", "PEXPIREAT b 1000",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Destinations as people have them, and the route through their logs. */
+/** Typical backup destinations, and the restore path through their logs. */
 class ArchiveTest {
     private static final Backup.Part EMPTY = new Backup.Part(0, "0");
 

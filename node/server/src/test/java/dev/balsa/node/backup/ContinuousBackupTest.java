@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the scheduler of backups reports when a step fails. */
+/** The reports of the backup scheduler when a step fails. */
 class ContinuousBackupTest {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that only those can read who have the key. */
+/** Backup files that can be read only with the key. */
 class EncryptedStoreTest {
     @TempDir
     private Path directory;

@@ -19,14 +19,16 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 
-/** A bucket on this machine that fails when it is told to, with the errors of S3's documentation. */
+/** A local S3 bucket with fault injection, which returns the errors in S3's documentation. */
 final class FakeS3 implements AutoCloseable {
     private static final int PAGE = 2;
 
     final Map<String, byte[]> objects = new TreeMap<>();
     final Map<String, TreeMap<Integer, byte[]>> uploads = new HashMap<>();
     final List<String> asked = new ArrayList<>();
-    /** What the next requests meet: a status such as {@code 503 SlowDown}, cut, lost, late, blank, half or stall. */
+    /**
+     * The faults for the next requests: a status such as {@code 503 SlowDown}, cut, lost, late, blank, half or stall.
+     */
     final Queue<String> faults = new ArrayDeque<>();
     private final HttpServer server;
 
@@ -34,7 +36,7 @@ final class FakeS3 implements AutoCloseable {
         this(HttpServer.create());
     }
 
-    /** @param server not bound yet */
+    /** @param server an unbound server */
     FakeS3(HttpServer server) throws IOException {
         this.server = server;
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code restore}, {@code backup verify} and {@code backup log} on destinations that are written by hand. */
+/** {@code restore}, {@code backup verify} and {@code backup log} on destinations that the test writes directly. */
 class RestoreTest {
     /** 2026-01-01T00:00:00Z. */
     private static final long START = 1_767_225_600_000L;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a bucket may do to a backup. */
+/** The behavior of backups under bucket failures. */
 class S3StoreTest {
     private static final int PART_BYTES = 4;
 

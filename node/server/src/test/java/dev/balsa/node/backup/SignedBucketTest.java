@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A bucket of a server that computes each signature itself, with AWS' own code. */
+/** A bucket on a server that verifies each signature with AWS' own code. */
 @Integration
 class SignedBucketTest {
     private static final int LARGE_BYTES = 11 << 20;
@@ -54,7 +54,7 @@ class SignedBucketTest {
             put(store, name, name.getBytes(StandardCharsets.UTF_8));
             assertThat(read(store, name)).asString(StandardCharsets.UTF_8).isEqualTo(name);
         }
-        // Two on a page.
+        // The server returns two objects per page.
         assertThat(store.list("log/")).extracting(Store.Item::name).containsExactlyInAnyOrderElementsOf(names);
         store.delete("log/2-3");
         assertThat(store.list("")).hasSize(names.size() - 1);

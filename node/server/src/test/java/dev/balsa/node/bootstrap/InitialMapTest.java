@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A directory is started with the groups that it was founded with, or not at all. */
+/** A data directory starts only with the groups that it was bootstrapped with. */
 class InitialMapTest {
     private static final String ID = "a".repeat(40);
 
@@ -54,7 +54,7 @@ class InitialMapTest {
     @Test
     void without_a_map_the_keys_report() throws Exception {
         makeGroups(3);
-        // Never written to: whatever the configuration says.
+        // A directory that was never written to accepts any configuration.
         check(3, Map.of());
         check(1, Map.of());
         check(5, Map.of());
@@ -62,7 +62,7 @@ class InitialMapTest {
         check(3, three);
         refused(1, three, "founded with 3 groups");
         refused(4, three, "founded with 3 groups");
-        // Somebody tried three groups and went back: the two others are empty.
+        // An operator tried three groups and reverted, so the other two are empty.
         Map<Integer, List<Integer>> tried = Map.of(0, List.of(0, 16383));
         check(1, tried);
         refused(3, tried, "founded with one group");

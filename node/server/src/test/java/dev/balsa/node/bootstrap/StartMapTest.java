@@ -27,7 +27,7 @@ class StartMapTest {
         assertThat(StartMap.of(config, SELF).epoch()).isEqualTo(1);
         StartMap.keep(directory, map(4, SELF, OTHER));
         assertThat(StartMap.of(config, SELF)).isEqualTo(map(4, SELF, OTHER));
-        // It listens elsewhere now, and says so itself.
+        // The node's own configuration overrides its address in the map.
         NodeConfig moved = NodeConfig.load(null, List.of("--dir", directory.toString(), "--port", "7000"));
         assertThat(StartMap.of(moved, SELF).node(SELF)).isEqualTo(new ClusterMap.Node(SELF, "hosta", 7000, 0, 17_000));
         StartMap.keep(directory, map(5, OTHER));

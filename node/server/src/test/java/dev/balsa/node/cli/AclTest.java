@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random rules for users, and what those users may then do, in a node and in a redis-server: every reply is the same.
- * The server is 7.0, whose texts differ: they are compared as 7.2 has them. The seed is printed; -Dbalsa.seed=...
- * replays it.
+ * Applies random ACL rules and runs commands as those users, on a node and on a redis-server. All replies must match.
+ * The server is 7.0, so its texts are converted to those of 7.2. The seed is printed; -Dbalsa.seed=... replays it.
  */
 @Integration
 class AclTest {
@@ -50,7 +49,7 @@ class AclTest {
     @TempDir
     private Path root;
 
-    /** A connection to each. */
+    /** A connection to each server. */
     private record Pair(RespClient ours, RespClient theirs) {}
 
     @AfterEach
@@ -68,7 +67,7 @@ class AclTest {
         stopNode();
     }
 
-    /** A redis-server and a node; a connection to each. */
+    /** Starts a redis-server and a node, and connects to each. */
     private Pair start() throws Exception {
         redis = RedisServer.start(root);
         node = LocalNode.start(root);
@@ -106,7 +105,7 @@ class AclTest {
         stopNode();
     }
 
-    /** Of each entry: how often, why, where, what and who. */
+    /** Returns the count, reason, context, object and user of each ACL LOG entry. */
     private static List<String> log(RespClient client) throws IOException {
         List<String> entries = new ArrayList<>();
         Matcher entry = Pattern.compile("\"count\", \\(integer\\) (\\d+), (\"reason\".*?\"username\", \"[^\"]*\")")
@@ -140,7 +139,7 @@ class AclTest {
             }
         }
         System.out.println(denied + " commands denied, " + allowed + " not");
-        // How many depends on how often a connection found a password that let it in.
+        // The counts depend on how often a connection authenticated successfully.
         assertThat(denied).isGreaterThan(STEPS / 200);
         assertThat(allowed).isGreaterThan(STEPS / 20);
     }
@@ -226,7 +225,7 @@ class AclTest {
                         "NOPERM No permissions to access a key")
                 .replace("This user has no permissions to", "User " + user + " has no permissions to");
         if (words.length > 1 && words[1].equals("GETUSER")) {
-            // 7.0 works the rules out again from what they come to; how 7.2 shows them is compared elsewhere.
+            // 7.0 recomputes the rules from their effect; the 7.2 format is compared elsewhere.
             return text.replaceAll("(, )?\"(skip-)?sanitize-payload\"", "").replaceAll("\"[-+]@all[^\"]*\"", "rules");
         }
         return text.startsWith("[\"server\"") ? "greeting" : text;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server as a process of its own, on a machine that speaks Persian and lives in Nepal. */
+/** A server process with a Persian locale and the time zone of Nepal. */
 @Timeout(180)
 @Integration
 class AnyMachineTest {
@@ -33,7 +33,7 @@ class AnyMachineTest {
                 .start();
     }
 
-    /** What runs in the background of a script, and all that it starts, is told to ignore SIGINT. */
+    /** A background job of a shell script ignores SIGINT, and so do all of its children. */
     private static String interrupt(Process server) throws IOException {
         Path status = Path.of("/proc/" + server.pid() + "/status");
         boolean ignored = Files.exists(status) && Files.readAllLines(status, StandardCharsets.UTF_8).stream()

@@ -11,10 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node has applied it applies again at its next start, whatever it is. */
+/** Every entry that a node has applied can be replayed at its next start. */
 @Integration
 class AppliedAgainTest {
-    /** The first released version ended at each of them, and again at every start. */
+    /** Each of these scripts crashed the first release, and did so again at every start. */
     private static final List<String> FATAL = List.of(
             "return redis.call('lpop', 'none', 3)",
             "return redis.call('lmpop', 1, 'none', 'left')",

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code balsa backup} and {@code balsa restore} beside clients that never stop writing. */
+/** {@code balsa backup} and {@code balsa restore} while clients write continuously. */
 @Integration
 class BackupCommandTest {
     private static final int SECONDS = 60;
@@ -81,7 +81,7 @@ class BackupCommandTest {
         }
     }
 
-    /** Writes a number to a key of one group, and when that was answered to a key of another. */
+    /** Writes a number to a key of one group and, after the reply, to a key of another group. */
     private static void count(RespClient client, AtomicBoolean end) {
         try {
             for (int i = 1; !end.get(); i++) {
@@ -93,7 +93,7 @@ class BackupCommandTest {
         }
     }
 
-    /** The later write is never there without the earlier one. */
+    /** Asserts that the later write is never present without the earlier one. */
     private static void assertOrder(RespClient client) throws IOException {
         int first = number(ask(client, "GET", "{a}first"));
         int then = number(ask(client, "GET", "{c}then"));
@@ -187,7 +187,7 @@ class BackupCommandTest {
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(
                     () -> ask(client, "BALSA", "BACKUP").contains("Backup started"));
             awaitReply(client, "(T\\d{6}Z-.*){2}");
-            // A folder cannot lie in a file.
+            // A directory cannot be created under a regular file.
             String nowhere = Files.writeString(directory.resolve("file"), "").resolve("backups").toString();
             ask(client, "CONFIG", "SET", "backup-to", nowhere);
             awaitReply(client, Pattern.quote(nowhere) + ".*\"trouble\", \"[^\"]");

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stands before a server, and breaks each connection after some bytes that were sent to it. */
+/** A relay in front of a server that breaks each connection after some bytes were sent to the server. */
 final class BreakingRelay implements AutoCloseable {
     private static final int LEAST_BYTES = 200_000;
     private static final int MORE_BYTES = 4_000_000;
@@ -29,7 +29,7 @@ final class BreakingRelay implements AutoCloseable {
         return listening.getLocalPort();
     }
 
-    /** How many connections were broken. */
+    /** Returns the number of broken connections. */
     int broken() {
         return broken.get();
     }

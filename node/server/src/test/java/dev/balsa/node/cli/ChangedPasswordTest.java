@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** After a change by ACL the configuration's password does not count any more, and CONFIG GET says so. */
+/** After ACL changes the password, the configured one is no longer valid, and CONFIG GET reflects that. */
 @Integration
 class ChangedPasswordTest {
     @TempDir
@@ -34,18 +34,18 @@ class ChangedPasswordTest {
             set(client, "app", "on", ">x");
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("old");
         });
-        // A node that was stopped right after the change has it in its log alone, and says so all the same.
+        // A node stopped right after the change has it only in its log, and must still report it.
         Files.delete(directory.resolve("users"));
         ListAppender<ILoggingEvent> said = new ListAppender<>();
         said.start();
         ((Logger) LoggerFactory.getLogger("dev.balsa.node.NodeUsers")).addAppender(said);
         run(raftPort, "new", client -> {
-            // As soon as the log is read, which the ports do not wait for.
+            // The warning appears once the log is replayed; the ports open earlier.
             Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !said.list.isEmpty());
             assertThat(said.list).singleElement().asString().contains("does NOT COUNT");
             assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
             assertThat(ask(client, "AUTH", "old")).contains("OK");
-            // SHA-256 of "old": more is not known.
+            // The SHA-256 of "old": only the hash is stored.
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new").contains(
                     "#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
             set(client, "default", "resetpass", ">new");
@@ -56,7 +56,7 @@ class ChangedPasswordTest {
         });
     }
 
-    /** As soon as the node leads. */
+    /** Retries ACL SETUSER until the node is the leader. */
     private static void set(RespClient client, String user, String... rules) {
         List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user));
         command.addAll(List.of(rules));
@@ -70,11 +70,11 @@ class ChangedPasswordTest {
 
     private void run(String raftPort, String password, Conversation conversation) throws Exception {
         LocalNode node = LocalNode.start(directory, "--raft-port", raftPort, "--requirepass", password);
-        // Not as the others connect: that would need the password.
+        // The usual helper cannot connect, because it would need the password.
         try (RespClient client = Awaitility.await().atMost(30, TimeUnit.SECONDS).ignoreExceptions()
                 .until(() -> new RespClient("127.0.0.1", node.port(), 20_000), any -> true)) {
             conversation.hold(client);
-            // What the next start goes by until it has read its log.
+            // The next start uses this file until it has replayed its log.
             Awaitility.await().atMost(30, TimeUnit.SECONDS).until(() -> Files.exists(directory.resolve("users")));
             node.stop(client, "NOSAVE");
         }

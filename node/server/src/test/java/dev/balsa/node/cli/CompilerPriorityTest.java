@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class CompilerPriorityTest {
     private static final Path THREADS = Path.of("/proc/self/task");
-    /** In {@code stat}, counted from behind the name. */
+    /** The field's index in {@code stat}, counted from after the name. */
     private static final int NICE_FIELD = 16;
 
     @Test

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What INFO, SLOWLOG, LATENCY, MONITOR and CLIENT LIST tell of clients at work, and what holds clients up or has them
- * go: as redis-server 7.2 does it. One node for all.
+ * The output of INFO, SLOWLOG, LATENCY, MONITOR and CLIENT LIST for active clients, and the pausing and disconnecting
+ * of clients, all as in redis-server 7.2. The tests share one node.
  */
 @Integration
 class DiagnosticsTest {
@@ -77,7 +77,7 @@ class DiagnosticsTest {
         Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(info(field)).isEqualTo(value));
     }
 
-    // -- figures ------------------------------------------------------------------------------------------------
+    // -- statistics ---------------------------------------------------------------------------------------------
 
     @Test
     void commands_of_a_transaction_count_by_their_own_names() throws IOException {
@@ -227,7 +227,7 @@ class DiagnosticsTest {
         assertThat(info("total_blocking_keys")).isEqualTo("0");
     }
 
-    // -- rights -------------------------------------------------------------------------------------------------
+    // -- ACL permissions ----------------------------------------------------------------------------------------
 
     @Test
     void who_waits_and_loses_the_right_to_it_is_refused() throws IOException {
@@ -341,7 +341,7 @@ class DiagnosticsTest {
         client.call("CONFIG SET maxmemory-policy noeviction");
     }
 
-    // -- who does not belong here -------------------------------------------------------------------------------
+    // -- cross-protocol requests --------------------------------------------------------------------------------
 
     @Test
     void what_a_browser_sends_is_cut_off_before_its_body() throws IOException {
@@ -421,7 +421,7 @@ class DiagnosticsTest {
         client.call("RESET");
     }
 
-    // -- tests of others ----------------------------------------------------------------------------------------
+    // -- support for third-party test suites --------------------------------------------------------------------
 
     @Test
     void what_tests_of_clients_ask_debug_for_is_answered() throws IOException {

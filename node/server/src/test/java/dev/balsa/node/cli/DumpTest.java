@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** SAVE and its relatives leave a dump of all keys where Redis would: backup scripts copy it, Redis starts with it. */
+/**
+ * SAVE and related commands write a dump of all keys where Redis would. Backup scripts copy it, and Redis can load it.
+ */
 @Integration
 class DumpTest {
     private static final int KEYS = 200;
@@ -43,7 +45,7 @@ class DumpTest {
             assertThat(ask(client, "SAVE")).contains("OK");
             fill(client, "new");
             assertThat(ask(client, "BGSAVE")).contains("Background saving started");
-            // Waits for the one that runs, and has what came after it began.
+            // SAVE waits for the running save, and includes the writes made since that one started.
             ask(client, "SET", "last", "1");
             assertThat(ask(client, "SAVE")).contains("OK");
             assertThat(ask(client, "INFO", "persistence")).contains("rdb_last_bgsave_status:ok", "rdb_saves:3");
@@ -101,7 +103,7 @@ class DumpTest {
         try (RespClient client = connect(port)) {
             assertThat(aside).hasContent("a backup");
             assertThat(ask(client, "GET", "k")).contains("today's");
-            // Put there while it runs.
+            // A foreign file appears while the node runs.
             Files.writeString(dump, "another one");
             assertThat(ask(client, "SAVE")).contains("OK");
             assertThat(directory.resolve("dump.rdb.2")).hasContent("another one");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Integration
 class EndedNodesTest {
     private static final int NODES = 12;
-    /** One takes more than two megabytes. */
+    /** A leaked node would retain more than two megabytes. */
     private static final long BYTES_MAX = 15L << 20;
 
     @TempDir

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Commands that cannot do what they are told. */
+/** CLI commands that fail. */
 class FailureTest {
     private static final String SECRET = "dummy-secret";
 
     @TempDir
     private Path directory;
 
-    /** What a command that fails says. */
+    /** Returns the error output of a command that must fail. */
     private static String failing(String... words) {
         StringWriter said = new StringWriter();
         CommandLine line = Balsa.commandLine();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Each change, for other systems: XREAD of a group's feed, and {@code balsa feed}. */
+/** The change feed for external systems: XREAD of a group's feed, and {@code balsa feed}. */
 @Integration
 class FeedCommandTest {
     private static final int SECONDS = 60;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code balsa import} into a node, over a good connection and over one that breaks again and again. */
+/** {@code balsa import} into a node, over a reliable connection and over one that breaks repeatedly. */
 @Integration
 class ImportCommandTest {
     private static final int ELEMENTS = 40_000;
@@ -51,7 +51,9 @@ class ImportCommandTest {
         Objects.requireNonNull(node).stop();
     }
 
-    /** Each large value goes in several pieces; the connection breaks within them, behind them, and before replies. */
+    /**
+     * Each large value is sent in several pieces; the connection breaks within pieces, after them, and before replies.
+     */
     @Test
     void large_values_arrive_whole_whenever_the_connection_breaks() throws IOException {
         Path file = largeValues();

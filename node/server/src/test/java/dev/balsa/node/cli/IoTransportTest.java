@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node serves whichever way it asks the system about its sockets. */
+/** A node serves clients with every I/O transport. */
 @Integration
 class IoTransportTest {
     private static final int PIPELINED = 20_000;
@@ -56,7 +56,7 @@ class IoTransportTest {
         }
     }
 
-    /** All in one write, all replies in order. */
+    /** Sends all requests in one write and expects the replies in order. */
     private static void pipelined(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write("INCR count\r\n".repeat(PIPELINED).getBytes(StandardCharsets.US_ASCII));

@@ -27,7 +27,7 @@ class KeyEventsTest {
     private static final int STEPS = Integer.getInteger("balsa.requests", 12_000);
     private static final String[] KEYS = {"a", "b", "c", "l", "l2", "s", "s2", "z", "z2", "h", "x"};
 
-    /** {@code K}: a key, {@code V}: a small number, {@code M}: a member. What has a deadline outlives the test. */
+    /** {@code K}: a key, {@code V}: a small number, {@code M}: a member. Keys with a TTL outlive the test. */
     private static final String[] COMMANDS = {
         "SET K V", "SET K V EX 100000", "SET K V NX", "SET K V XX KEEPTTL", "SETEX K 100000 V", "PSETEX K 100000000 V",
         "SETNX K V", "MSET K V K V", "MSETNX K V K V", "GETSET K V", "GETDEL K", "GETEX K EX 100000", "GETEX K PERSIST",
@@ -54,7 +54,7 @@ class KeyEventsTest {
     @TempDir
     private Path root;
 
-    /** What is compared, on a node and on a redis-server. */
+    /** A scenario that is compared between a node and a redis-server. */
     private interface Comparison {
         void run(Pair ours, Pair theirs) throws Exception;
     }
@@ -120,7 +120,7 @@ class KeyEventsTest {
         return words.toString();
     }
 
-    /** A connection that commands and one that listens. */
+    /** One connection for commands and one for events. */
     private static final class Pair {
         private final RespClient commands;
         private final RespClient listener;
@@ -137,7 +137,7 @@ class KeyEventsTest {
             try {
                 commands.ask(words);
             } catch (UserError refused) {
-                // Both refuse, or other tests would tell.
+                // Both servers reject the command; other tests cover that.
             }
             try {
                 commands.ask("PUBLISH", "end", "" + step);

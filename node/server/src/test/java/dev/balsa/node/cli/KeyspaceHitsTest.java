@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads count the keys that they find, and those that they do not, as redis-server counts them. */
+/** Reads count keyspace hits and misses as redis-server does. */
 @Integration
 class KeyspaceHitsTest {
     private static final List<String> WRITES = List.of("SET s 1", "RPUSH l a b", "HSET h f v", "SADD m a", "ZADD z 1 a",

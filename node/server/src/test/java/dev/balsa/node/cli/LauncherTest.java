@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The script {@code balsa}, with a java that only tells how it was called. Names of files stand in shell scripts,
- * because this process may not be able to use them.
+ * Tests the {@code balsa} script with a fake java that prints its arguments. File names appear only in shell scripts,
+ * because this process may be unable to encode them.
  */
 class LauncherTest {
     private static final Path SHELL = Path.of("/bin/sh");
 
-    /** Lays out an installation in $at, which it makes. */
+    /** Creates an installation in the new directory $at. */
     private static final String INSTALL = """
             mkdir -p "$at/node/target/lib" jdk/bin
             cp launcher "$at/balsa"

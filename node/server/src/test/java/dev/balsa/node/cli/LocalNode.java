@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A node in this process. It ends when it is told to. */
+/** A node in this process, which runs until it is stopped. */
 public final class LocalNode {
     private static final int END_SECONDS_MAX = 60;
 
@@ -26,7 +26,7 @@ public final class LocalNode {
         exit = CompletableFuture.supplyAsync(() -> run(config), Thread::startVirtualThread);
     }
 
-    /** @param options of the command line, {@code --name value}; it gets free ports where none are given */
+    /** @param options command-line options, as {@code --name value}; unspecified ports get free ones */
     public static LocalNode start(Path directory, String... options) {
         Prerequisites.forbidInUnitTier("a node");
         List<String> all = new ArrayList<>(List.of("--dir", directory.toString(), "--bind", "127.0.0.1"));
@@ -47,7 +47,7 @@ public final class LocalNode {
         }
     }
 
-    /** Where it listens, soon. */
+    /** Returns the port, on which the node may not be listening yet. */
     public int port() {
         return port;
     }
@@ -56,7 +56,7 @@ public final class LocalNode {
         return exit.isDone();
     }
 
-    /** As soon as it leads. */
+    /** Connects as soon as the node is the leader. */
     RespClient connect() {
         return LocalServer.connect(port);
     }
@@ -67,7 +67,7 @@ public final class LocalNode {
         }
     }
 
-    /** @param how what SHUTDOWN is told, {@code NOSAVE} say */
+    /** @param how the arguments of SHUTDOWN, such as {@code NOSAVE} */
     void stop(RespClient client, String... how) throws Exception {
         List<byte[]> words = new ArrayList<>(List.of("SHUTDOWN".getBytes(StandardCharsets.US_ASCII)));
         for (String word : how) {

@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Balsa in a process of its own, with the flags that {@code up} gives its nodes. Functions. */
+/** Static helpers that run Balsa in a separate process, with the flags that {@code up} gives its nodes. */
 public final class LocalProcess {
     private LocalProcess() {}
 
     /**
-     * Not started yet.
+     * Returns a builder for the process.
      *
-     * @param log what it says is added there
-     * @param more flags of the JVM
+     * @param log the file to which its output is appended
+     * @param more additional JVM flags
      */
     public static ProcessBuilder balsa(Path log, List<String> more, List<String> arguments) {
         List<String> command = new ArrayList<>(JvmFlags.command(arguments, false));

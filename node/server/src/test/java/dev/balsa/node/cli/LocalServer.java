@@ -6,18 +6,18 @@ import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 
-/** Talks to servers of this machine, Balsa or redis-server. Functions. */
+/** Static helpers that talk to a local Balsa or redis-server. */
 final class LocalServer {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private LocalServer() {}
 
-    /** A connection, as soon as a server answers there that has a leader. */
+    /** Connects as soon as the server responds and has a leader. */
     static RespClient connect(int port) {
         return Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             RespClient client = new RespClient("127.0.0.1", port, TIMEOUT_MILLIS);
-            // Not PING, which a node answers that nobody leads yet: its writes would wait, and be refused in the end.
+            // Not PING, which a node answers without a leader; its writes would then wait and finally be rejected.
             client.ask("DBSIZE");
             return client;
         }, client -> true);

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code balsa log} on logs of our own making and of a real node; what is exported is loaded by redis-server. */
+/** {@code balsa log} on synthetic logs and on those of a real node. redis-server loads the exported files. */
 @Integration
 class LogCommandTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long HOUR = 3_600_000;
 
-    /** Log time begins an hour ago: what dies within the next hours is alive for a redis-server of today. */
+    /** Log time starts an hour ago, so keys that expire hours later have not yet expired for a redis-server. */
     private final long start = System.currentTimeMillis() - HOUR;
 
     private final StringWriter out = new StringWriter();
@@ -251,7 +251,7 @@ class LogCommandTest {
                 "LPOP b", "ZADD z 1 m", "RPUSH none v");
     }
 
-    // -- making logs and running the tool -------------------------------------------------------------------------
+    // -- creating logs and running the tool -----------------------------------------------------------------------
 
     private static ByteBuffer entry(long millis, String... commands) {
         return select(millis, 0, commands);

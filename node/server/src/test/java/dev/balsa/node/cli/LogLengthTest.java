@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code snapshot-log-bytes} counts from the start on: without it the log would fill the disk. */
+/** {@code snapshot-log-bytes} takes effect at startup; without it the log would fill the disk. */
 @Integration
 class LogLengthTest {
     private static final String NEVER = "aof_last_rewrite_time_sec:-1";

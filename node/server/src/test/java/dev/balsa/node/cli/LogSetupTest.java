@@ -12,7 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What reaches the log, and in which form. */
+/** The content and format of the log output. */
 class LogSetupTest {
     @Test
     void neither_a_message_nor_an_exception_can_forge_a_line_or_control_a_terminal() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code balsa migrate} from a Redis Cluster that goes on meanwhile. */
+/** {@code balsa migrate} from a Redis Cluster that keeps serving writes. */
 @Integration
 class MigrateClusterTest {
     private static final int SECONDS = 60;
@@ -64,7 +64,7 @@ class MigrateClusterTest {
                 redis.failOver();
                 count(redis);
                 until(() -> ask(target, "GET", "n:299").contains("3"));
-                // The keys of one master go, and those of the others stay.
+                // Only the keys of one master are deleted; those of the others remain.
                 ask(redis.client(2), "FLUSHALL");
                 for (int i = 0; i < 3; i++) {
                     ask(redis.client(i), "FUNCTION", "FLUSH");
@@ -97,7 +97,7 @@ class MigrateClusterTest {
                 var migration = CompletableFuture.supplyAsync(() -> run(words));
                 until(() -> ask(target, "GET", "foo").contains("1"));
                 String first = ask(redis.client(0), "CLUSTER", "MYID").replaceAll(".*([0-9a-f]{40}).*", "$1");
-                // An empty slot: Redis has keys go first.
+                // Use an empty slot, because Redis requires that keys are migrated first.
                 for (int i : new int[] {0, 1}) {
                     ask(redis.client(i), "CLUSTER", "SETSLOT", "16000", "NODE", first);
                 }

@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code balsa migrate} from a redis-server that goes on meanwhile. */
+/** {@code balsa migrate} from a redis-server that keeps serving writes. */
 @Integration
 class MigrateCommandTest {
     private static final int SECONDS = 60;
     private static final int SESSIONS = 100;
 
-    /** Over keys of three groups, where there are so many. */
+    /** Commands whose keys span three groups, if the target has that many. */
     private static final String CROSSING = """
             RPUSH {a}list 1 2 3
             LMOVE {a}list {b}list LEFT RIGHT
@@ -76,7 +76,7 @@ class MigrateCommandTest {
                 assertThat(err.toString()).contains("--replace").doesNotContain("\tat ");
                 var migration = CompletableFuture.supplyAsync(() -> run("migrate", fromTo[0], "--to", fromTo[2],
                         "--replace", "--spool", directory.toString()));
-                // The copy's sessions would all be dead by now if the target went by its own clock.
+                // The copied sessions would all have expired by now if the target used its own clock.
                 Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {
                     renew(source);
                     return ask(target, "GET", "session:7").length() > "xxxxxxxxxx".length();
@@ -111,7 +111,7 @@ class MigrateCommandTest {
         }
     }
 
-    /** Sessions that live for a moment, as long as somebody is there. */
+    /** Renews short-lived sessions, which expire without activity. */
     private static void renew(RespClient source) throws IOException {
         for (int i = 0; i < SESSIONS; i++) {
             ask(source, "APPEND", "session:" + i, "x");

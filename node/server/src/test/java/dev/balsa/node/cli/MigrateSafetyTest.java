@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What {@code balsa migrate} refuses, and how it says so. */
+/** The cases that {@code balsa migrate} refuses, and its error messages. */
 @Integration
 class MigrateSafetyTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -113,7 +113,7 @@ class MigrateSafetyTest {
         try (RedisServer redis = RedisServer.start(folder("redis"), "--repl-diskless-sync", "no",
                 "--enable-protected-configs", "yes");
                 RawClient source = RawClient.connect(redis.port())) {
-            // The source can no longer write the file of a copy.
+            // The source can no longer write the RDB file for a full synchronization.
             assertThat(source.call("CONFIG SET dir " + removed)).isEqualTo("+OK");
             Files.delete(removed);
             Process tool = new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes that know each other by names alone, and are restarted under load at other addresses. */
+/** Three processes that address each other only by name, and are restarted under load at different addresses. */
 @Integration
 final class NamedNodesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -34,7 +34,7 @@ final class NamedNodesTest {
     Path directory = Path.of("");
 
     private final int port = Ports.free();
-    /** Of loopback addresses, so that others' tests have others. */
+    /** A random loopback subnet, to avoid collisions with other test runs. */
     private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
             + ThreadLocalRandom.current().nextInt(1, 255) + ".";
     private final int[] hosts = {1, 2, 3};
@@ -53,7 +53,7 @@ final class NamedNodesTest {
         return network + hosts[node];
     }
 
-    /** What the processes take for the name service. */
+    /** The hosts file that the processes use as their name service. */
     private Path names() {
         return directory.resolve("hosts");
     }
@@ -75,14 +75,14 @@ final class NamedNodesTest {
     private void start(int node) throws IOException {
         Path file = directory.resolve("balsa.conf");
         Files.writeString(file, "cluster-members balsa-0.balsa,balsa-1.balsa,balsa-2.balsa\nport " + port
-                // Who is slow today is not to be taken for dead.
+                // A slow node must not be considered dead.
                 + "\nelection-timeout-millis 3000\n");
         nodes[node] = balsa(directory.resolve("log" + node), "node", file.toString(), "--node-name", NAMES.get(node),
                 "--bind", address(node), "--raft-bind", address(node),
                 "--dir", directory.resolve(NAMES.get(node)).toString()).start();
     }
 
-    /** What {@code balsa cluster may-stop} says. */
+    /** Returns the output of {@code balsa cluster may-stop}, an alias of {@code ok-to-stop}. */
     private String mayStop(int node, String... more) throws IOException {
         Path log = Files.createTempFile(directory, "may-stop", "");
         List<String> words = new ArrayList<>(
@@ -99,10 +99,10 @@ final class NamedNodesTest {
         assertThat(mayStop(node, "--wait", "" + TIMEOUT.toSeconds())).isEqualTo("yes");
     }
 
-    /** Asks once more for that node, which renews its minute, and then for the others. */
+    /** Repeats the request for this node, which renews its one-minute lease, and then makes it for the others. */
     private void assertOnlyOneMayStop(int node) {
         AtomicBoolean both = new AtomicBoolean();
-        // Again while somebody is so slow that he is taken for dead: then nobody may.
+        // Retry while a node is slow enough to be considered dead, because no node may stop then.
         Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
             long asked = System.nanoTime();
             assertThat(mayStop(node)).isEqualTo("yes");

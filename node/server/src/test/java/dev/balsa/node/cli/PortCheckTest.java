@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ports that a cluster wants, and others have. */
+/** Ports that a cluster needs but that are already in use. */
 class PortCheckTest {
     private static final String HOST = "127.0.0.1";
     private static final PortRange OUTGOING = PortRange.USUAL;
@@ -31,7 +31,7 @@ class PortCheckTest {
     @Test
     void a_connection_that_has_the_port_is_waited_for() throws Exception {
         CompletableFuture<Void> waiting;
-        // Who closes first keeps the port for a while, where nobody minds it: the last one in this list.
+        // The side that closes first holds its port in TIME_WAIT. That is harmless for the last socket in this list.
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket outgoing = new Socket(InetAddress.getLoopbackAddress(), server.getLocalPort());
                 Socket _ = server.accept()) {

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes as probes and Debian's Prometheus see them. */
+/** Three nodes as seen by health probes and by Debian's Prometheus. */
 @Integration
 class PrometheusTest {
     private static final Path DASHBOARD = Path.of("../../deploy/helm/balsa/files/dashboard.json");
-    /** Of the dashboards and alerts that come with redis_exporter, and of our alerts. */
+    /** Expressions from the dashboards and alerts of redis_exporter, and from Balsa's alerts. */
     private static final List<String> EXPRESSIONS = List.of(
             "max(max_over_time(redis_uptime_in_seconds[1m]))",
             "sum(redis_connected_clients)",
@@ -102,7 +102,7 @@ class PrometheusTest {
         return Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions();
     }
 
-    /** Status and body. */
+    /** Returns the status and the body. */
     private String get(int port, String path) throws IOException, InterruptedException {
         HttpResponse<String> answer = client.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
@@ -143,7 +143,7 @@ class PrometheusTest {
 
     private void metricsAreThoseRecorded(RespClient leader, int http) throws Exception {
         ask(leader, "GET");
-        // What the leader knows of others may be a moment old.
+        // The leader's view of the other nodes may lag briefly.
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
                 RecordedMetrics.check("info", RecordedMetrics.info(info(leader, "everything"))));
         await().atMost(Duration.ofSeconds(15)).untilAsserted(() ->
@@ -178,7 +178,7 @@ class PrometheusTest {
         }
     }
 
-    /** What the panels of our dashboard ask, as Grafana would send it. */
+    /** Returns the queries of the panels in Balsa's dashboard, as Grafana would send them. */
     private static List<String> ofPanels() throws IOException {
         Pattern one = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
         List<String> found = one.matcher(Files.readString(DASHBOARD)).results().map(expr -> expr.group(1)
@@ -187,13 +187,13 @@ class PrometheusTest {
         return found;
     }
 
-    /** Whether the expression returns something. */
+    /** Returns whether the expression has a result. */
     private boolean query(int port, String expression) throws IOException, InterruptedException {
         String answer = get(port, "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8));
         return answer.startsWith("200 ") && answer.contains("\"value\":");
     }
 
-    /** What promtool says of our own names; those of Redis are as everybody knows them. */
+    /** Returns promtool's findings for Balsa's own metrics; the Redis metrics keep their established names. */
     private String lint(String metrics) throws Exception {
         Path ours = Files.writeString(root.resolve("metrics"), metrics.lines()
                 .filter(line -> line.matches("(# (HELP|TYPE) )?balsa_.*"))

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Names, order and kinds of all figures, as files of src/test/resources/figures have them: scripts and dashboards go by
- * them. With -Dbalsa.figures.rewrite=true the files are written anew. Stateless.
+ * Checks the names, order and types of all metrics against the files in src/test/resources/figures, because scripts and
+ * dashboards depend on them. -Dbalsa.figures.rewrite=true regenerates the files. Stateless.
  */
 final class RecordedMetrics {
     private static final Path FILES = Path.of("src/test/resources/figures");
-    /** Texts that every machine has differently. */
+    /** Fields whose text differs between machines. */
     private static final Set<String> TEXTS = Set.of("redis_build_id", "os", "multiplexing_api", "executable",
             "config_file", "balsa_version", "java_version");
     private static final Pattern HASH = Pattern.compile("\\b[0-9a-f]{40}\\b");
@@ -37,7 +37,7 @@ final class RecordedMetrics {
                 .isEqualTo(Files.readString(recorded));
     }
 
-    /** INFO without its values, and with one line of those that each command has. */
+    /** Returns INFO without its values, and with the per-command lines collapsed into one. */
     static String info(String text) {
         StringBuilder lines = new StringBuilder();
         String last = "";
@@ -67,7 +67,7 @@ final class RecordedMetrics {
                 : DIGIT.matcher(WHOLE.matcher(words).replaceAll("0")).replaceAll("0");
     }
 
-    /** What Prometheus reads without values, but for the kinds of memory. */
+    /** Returns the Prometheus output without values, except for the kinds of memory. */
     static String metrics(String answer) {
         return answer.substring(answer.indexOf('#')).lines()
                 .map(line -> line.startsWith("#") ? line
@@ -76,7 +76,7 @@ final class RecordedMetrics {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    /** Names and types of a reply of maps. */
+    /** Returns the names and types in a reply of nested maps. */
     static String reply(RespReply reply) {
         return switch (reply) {
             case RespReply.Map(List<RespReply> items) -> {

@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** Redis-servers that are a cluster: some masters, and a replica of the first one. Used by one thread. */
+/** A cluster of redis-servers: several masters and a replica of the first. Used by one thread. */
 final class RedisCluster implements AutoCloseable {
     private static final int SECONDS = 60;
 
@@ -76,13 +76,13 @@ final class RedisCluster implements AutoCloseable {
         return clients.get(server);
     }
 
-    /** The first master and its replica change places. */
+    /** Swaps the roles of the first master and its replica. */
     void failOver() throws IOException {
         until(() -> ask(clients.get(masters), "CLUSTER", "FAILOVER").contains("OK"));
         until(() -> ask(clients.get(masters), "ROLE").contains("master"));
     }
 
-    /** Whoever has the key runs it. */
+    /** Runs the command on the server that owns the key. */
     String run(String... words) throws IOException {
         String reply = "";
         for (RespClient client : clients) {

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One server, used as people use a redis-server that runs. */
+/** Common administrative operations of a running redis-server, performed on one Balsa server. */
 @Integration
 class RedisHabitsTest {
     @TempDir
@@ -62,7 +62,7 @@ class RedisHabitsTest {
                 .contains("rejected_calls=1,failed_calls=0");
         assertThat(ask(client, "EVAL", "redis.setresp(3) return redis.call('DEBUG', 'PROTOCOL', 'attrib')", "0"))
                 .isEqualTo("\"Some real reply following the attribute\"");
-        // More than it may allocate at once, most of it kept.
+        // The script allocates more in total than it may allocate at one time, and retains most of it.
         String gathers = "local t = {} for i = 1, 8e5 do t[i] = redis.call('SET', 'k', i) end return #t";
         assertThat(ask(client, "EVAL", gathers, "0")).isEqualTo("(integer) 800000");
     }
@@ -74,7 +74,7 @@ class RedisHabitsTest {
             channel.write(ByteBuffer.wrap("PING\r\n".getBytes(StandardCharsets.US_ASCII)));
             ByteBuffer reply = ByteBuffer.allocate(7);
             while (reply.hasRemaining() && channel.read(reply) >= 0) {
-                // Until all of it is there.
+                // Read until the reply is complete.
             }
             assertThat(new String(reply.array(), StandardCharsets.US_ASCII)).isEqualTo("+PONG\r\n");
             assertThat(ask(client, "CLIENT", "LIST")).contains("addr=" + file + ":0 ").contains(" flags=U ");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** {@code balsa migrate --by scan}: from a Redis that nobody may follow, into a cluster of several groups. */
+/** {@code balsa migrate --by scan}: from a Redis that does not allow replication, into a cluster of several groups. */
 @Integration
 class ScanCopyTest {
     private static final int KEYS = 2_000;
@@ -37,7 +37,7 @@ class ScanCopyTest {
                 ask(source, "PEXPIRE", "h", "900000");
                 ask(source, "SELECT", "2");
                 ask(source, "RPUSH", "l", "a", "b");
-                // Changes while the first pass runs, or before it: the result is the same.
+                // The result is the same whether the changes happen before or during the first pass.
                 Thread writer = Thread.startVirtualThread(() -> change(redis.port()));
                 CommandLine line = Balsa.commandLine();
                 line.setOut(new PrintWriter(out, true));

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which node may stop, by what the leaders say of their followers. */
+/** Decides which node may stop from the leaders' reports on their followers. */
 final class StandingTest {
     private static final List<ClusterMap.Node> NODES = List.of(node(1), node(2), node(3));
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS turned on, changed and turned off by CONFIG SET, in a node and in a redis-server: every reply is the same. */
+/** Enables, changes and disables TLS with CONFIG SET, on a node and on a redis-server. All replies must match. */
 @Integration
 class TlsSettingsTest {
     @TempDir
@@ -52,7 +52,7 @@ class TlsSettingsTest {
         }
     }
 
-    /** @param port the plain one */
+    /** @param port the plaintext port */
     private List<String> play(int port) throws IOException {
         int first = Ports.free();
         int second = Ports.free();
@@ -83,7 +83,7 @@ class TlsSettingsTest {
         }
     }
 
-    /** Whether a client with a certificate is served, and one without. */
+    /** Returns whether a client with a certificate and a client without one are served. */
     private String served(int port) throws IOException {
         return answers(port, TlsConfig.of(file("other.crt"), file("other.key"), file("ca.crt"))) + " "
                 + answers(port, TlsConfig.of("", "", file("ca.crt")));

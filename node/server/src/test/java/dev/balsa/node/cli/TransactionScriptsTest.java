@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Transactions with commands that are about the connection, the server, its users or channels, sent to a node and to a
- * redis-server: every reply is the same, and so is every message that follows.
+ * Sends transactions with connection, server, ACL and Pub/Sub commands to a node and to a redis-server. All replies and
+ * all subsequent messages must match.
  */
 @Integration
 class TransactionScriptsTest {
-    /** Commands of a connection each; {@code !} before a command: nothing is answered, a message is awaited instead. */
+    /** Each list runs on its own connection. A {@code !} in place of a command sends nothing and awaits a message. */
     private static final List<List<String>> SCRIPTS = List.of(
             List.of("MULTI", "SET k 1", "PUBLISH ch x", "GET k", "EXEC"),
             List.of("MULTI", "PUBLISH ch x", "EXEC"),
@@ -76,7 +76,7 @@ class TransactionScriptsTest {
                 List<String> expected = play(script, redis.port());
                 assertThat(play(script, node.port())).as("%s", script).isEqualTo(expected);
             }
-            // A message to oneself: 7.0 sends it before the number that PUBLISH answers, 7.2 when all is answered.
+            // A client's own message: 7.0 sends it before the reply to PUBLISH, 7.2 after all replies.
             List<String> script = List.of("MULTI", "SUBSCRIBE a", "PUBLISH a hi", "EXEC", "!", "PING");
             assertThat(play(script, node.port())).endsWith("EXEC: [[\"subscribe\", \"a\", (integer) 1], (integer) 1]",
                     "!: [\"message\", \"a\", \"hi\"]", "PING: [\"pong\", \"\"]");
@@ -105,7 +105,7 @@ class TransactionScriptsTest {
         return replies;
     }
 
-    /** Without what two servers cannot have in common; texts are those of 7.2. */
+    /** Masks the fields that necessarily differ between two servers, and converts texts to those of 7.2. */
     private static String comparable(String reply) {
         return reply
                 .replaceAll("\"version\"[,:] \"[0-9.]+\"", "version")

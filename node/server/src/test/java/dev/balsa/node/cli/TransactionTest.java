@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Several connections send the same random commands, transactions and watched keys among them, to a node and to a
- * redis-server, one after the other: every reply is the same. The seed is printed; -Dbalsa.seed=... replays it.
+ * Several connections send the same random commands, including transactions and WATCH, in turn to a node and to a
+ * redis-server. All replies must match. The seed is printed; -Dbalsa.seed=... replays it.
  */
 @Integration
 class TransactionTest {
@@ -54,7 +54,7 @@ class TransactionTest {
                 aborted += words[0].equals("EXEC") && reply.contains("nil") ? 1 : 0;
             }
             System.out.println(aborted + " transactions found a watched key changed");
-            // Of a connection of its own: the others may be within a transaction.
+            // Uses a new connection, because the others may be inside a transaction.
             node.stop();
         }
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of {@code balsa up} when it is asked for something else than before. */
+/** The directory of {@code balsa up} when the options differ from those of the previous run. */
 final class UpFilesTest {
     @TempDir
     Path directory = Path.of("");
@@ -22,12 +22,12 @@ final class UpFilesTest {
         return new UpOptions(3, 2, port, "127.0.0.1", directory, false, false);
     }
 
-    /** As this machine has it: its own connections that go out may want the usual ones. */
+    /** Depends on this machine, whose ephemeral port range may include the usual ports. */
     private int raftPort(int i) {
         return at(8000).raftPort(i, PortRange.outgoing());
     }
 
-    /** A directory in which no node has begun its work is founded anew. */
+    /** Marks a node as started; a directory in which none has started is bootstrapped again. */
     private void begun() throws IOException {
         Files.writeString(directory.resolve("node1").resolve(NodeIdentity.FILE), "");
     }
@@ -76,7 +76,7 @@ final class UpFilesTest {
                 assertThat(last.value("maxmemory")).isEqualTo("104857600");
             }
         }
-        // Fewer is a decision about who goes: 'balsa cluster remove' takes it.
+        // Shrinking requires choosing the nodes to remove, which is the job of 'balsa cluster remove'.
         assertThatThrownBy(() -> UpFiles.open(at(7000))).hasMessageContaining("5 nodes");
     }
 
@@ -86,7 +86,7 @@ final class UpFilesTest {
         begun();
         byte[] first = Files.readAllBytes(directory.resolve("node1/node.conf"));
         UpFiles.open(at(8000)).close();
-        // The first node's configuration is the last that is written.
+        // The first node's configuration is written last.
         Files.write(directory.resolve("node1/node.conf"), first);
         try (UpFiles files = UpFiles.open(at(8000))) {
             assertThat(files.configs()).extracting(NodeConfig::raftPort).containsExactly(raftPort(1), raftPort(2), raftPort(3));
@@ -98,7 +98,7 @@ final class UpFilesTest {
         UpOptions unsaid = at(7000).withGroups(UpOptions.AS_BOOTSTRAPPED);
         UpFiles.open(at(7000)).close();
         try (UpFiles files = UpFiles.open(unsaid)) {
-            // Nobody has begun his work there.
+            // No node has started in this directory.
             assertThat(files.configs().getFirst().groups()).isEqualTo(files.options().groups()).isEqualTo(1);
         }
         UpFiles.open(at(7000).withGroups(3)).close();

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** How long {@code balsa up} waits for its nodes, by a clock that goes on by a second at every look. */
+/** The time that {@code balsa up} waits for its nodes, with a clock that advances by one second on every poll. */
 class UpStartTest {
     private static final long STILL_MILLIS = 6_000;
     private static final int TERMS = 12;

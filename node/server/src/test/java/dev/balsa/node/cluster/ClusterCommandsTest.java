@@ -58,7 +58,7 @@ class ClusterCommandsTest {
         assertThat(first.indexOf(B)).isPositive();
     }
 
-    /** Which nodes CLUSTER SLOTS names for each range, the master first. */
+    /** Returns the nodes that CLUSTER SLOTS lists for each range, master first. */
     private List<String> slots() {
         return ((RespReply.Array) reply(2, commands::slots)).items().stream()
                 .map(range -> Pattern.compile("([abc]){40}").matcher(range.toString()).results()
@@ -66,7 +66,7 @@ class ClusterCommandsTest {
                 .toList();
     }
 
-    /** The same of CLUSTER SHARDS. */
+    /** Returns the same for CLUSTER SHARDS. */
     private List<String> shards() {
         return ((RespReply.Array) reply(3, commands::shards)).items().stream()
                 .map(shard -> Pattern.compile("([abc]){40}").matcher(shard.toString()).results()
@@ -86,7 +86,7 @@ class ClusterCommandsTest {
         assertThat(reply(2, out -> commands.replicas(out, A)).toString()).contains(B);
         leaders.onLeader(2, 4, "10.0.0.1:16379");
         assertThat(slots()).containsExactly("abc", "abc", "abc").isEqualTo(shards());
-        // Nobody is known to lead the first group: its first member stands in.
+        // Group 0 has no known leader, so its first member is reported as the master.
         leaders.onLeader(0, 5, null);
         leaders.onLeader(1, 5, "10.0.0.2:16379");
         leaders.onLeader(2, 5, "10.0.0.2:16379");

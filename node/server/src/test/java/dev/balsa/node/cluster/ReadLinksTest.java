@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leaders ask for leave to read on the loops that serve clients, whatever these use. */
+/** Leaders run ReadIndex rounds on the event loops that serve clients, with any transport. */
 @Timeout(60)
 @Integration
 class ReadLinksTest {

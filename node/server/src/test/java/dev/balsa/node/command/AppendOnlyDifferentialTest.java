@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A redis-server gets random requests and writes its appendonly files, of each kind there is; what we read from them is
- * what it holds. The seed is printed, and a failure replayed with -Dbalsa.seed=...
+ * A redis-server receives random requests and writes append-only files of every kind. The data that Balsa reads from
+ * them must match the server's. The seed is printed; -Dbalsa.seed=... replays a failure.
  */
 @Integration
 class AppendOnlyDifferentialTest {
@@ -49,7 +49,7 @@ class AppendOnlyDifferentialTest {
             send(redis, commands);
             compare(redis, files, "commands alone", 2);
 
-            // While the next rewriting goes on there are two increments, and they stay if it fails.
+            // During the next rewrite there are two incremental files, which remain if the rewrite fails.
             redis.call("CONFIG", "SET", "aof-use-rdb-preamble", "yes");
             redis.call("BGREWRITEAOF");
             awaitRewrite(redis);
@@ -77,7 +77,7 @@ class AppendOnlyDifferentialTest {
             for (List<String> before : Differences.consumersFor(request)) {
                 redis.call(before);
             }
-            // Redis 7.2 truncates the index of LSET to 32 bits, where Balsa and Redis 7.0 refuse it.
+            // Redis 7.2 truncates the index of LSET to 32 bits, whereas Balsa and Redis 7.0 reject it.
             boolean longIndex = request.getFirst().equalsIgnoreCase("LSET") && request.size() == 4
                     && request.get(2).length() > 9;
             if (!longIndex) {
@@ -99,7 +99,7 @@ class AppendOnlyDifferentialTest {
 
     private void compare(RedisConnection redis, Path files, String what, int count) throws IOException {
         String at = "seed " + seed + ", " + what;
-        // Not everything that a stream counts is in its commands: what Redis makes of them is what is right.
+        // The AOF does not capture all counters of a stream, so the reference is the state that Redis loads from it.
         assertThat(redis.call("DEBUG", "LOADAOF")).as(at).isEqualTo(new Reply.Status("OK"));
         Path copy = Files.createDirectory(root.resolve(what));
         try (Stream<Path> all = Files.list(files)) {
@@ -113,7 +113,7 @@ class AppendOnlyDifferentialTest {
             data.load(ours.keyspace(), new RedisData.Listener() {
                 @Override
                 public void odd(String line) {
-                    // Redis runs some commands again that fail again.
+                    // Redis logs some commands that fail again on replay.
                     assertThat(line).as(at).contains(" was refused: ");
                 }
 

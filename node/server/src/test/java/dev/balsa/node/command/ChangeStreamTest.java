@@ -35,7 +35,7 @@ class ChangeStreamTest {
     private static final List<String> TYPES = List.of("string", "list", "set", "zset", "hash", "stream");
     private static final List<String> ODD_WORDS = List.of("soon", "", "-1", "0", "01-1", "1.5", "9223372036854775807");
 
-    /** Commands that came after Redis 7.2. Random requests seldom match their syntax. */
+    /** Commands added after Redis 7.2. Random requests rarely match their syntax. */
     private static final List<String> NEWER_WRITES = List.of("HSETEX hash# PX ~ FIELDS 2 ? 1 ? 2",
             "HSETEX hash# FNX EX ~ FIELDS 1 ? 1", "HSETEX hash# KEEPTTL FIELDS 1 ? 3", "HGETEX hash# PX ~ FIELDS 2 ? ?",
             "HGETEX hash# PERSIST FIELDS 1 ?", "HGETDEL hash# FIELDS 1 ?", "HPEXPIRE hash# ~ FIELDS 2 ? ?",
@@ -90,7 +90,7 @@ class ChangeStreamTest {
                         RespConnection redis = new RespConnection(server.port())) {
                     await().until(() -> !(redis.call("PING") instanceof Reply.Failure));
                     origin.now(System.currentTimeMillis());
-                    // Redis replaces a delivery time that lies in the future.
+                    // Redis replaces a delivery time that is in the future.
                     boolean past = round % 2 == 0;
                     assertThat(contents(redis, past)).as("seed %d, round %d", seed, round)
                             .isEqualTo(contents(origin, past));
@@ -100,16 +100,16 @@ class ChangeStreamTest {
     }
 
     /**
-     * Runs random writes, one each millisecond, and returns their stream.
+     * Runs one random write per millisecond and returns the resulting stream.
      *
-     * @param sortsAsText whether SORT gets ALPHA: Redis 7.2 and Balsa sort the empty string as 0, Redis 8.8 refuses it
+     * @param sortsAsText whether SORT gets ALPHA: Redis 7.2 and Balsa sort the empty string as 0, Redis 8.8 rejects it
      */
     private byte[] run(EngineServer engine, int round, boolean sortsAsText) throws IOException {
         engine.limits(EncodingLimits.DEFAULT.with("hash-max-listpack-entries", round % 3 == 0 ? 2 : 128));
         RecordedStream stream = new RecordedStream(engine);
         for (int i = 0; i < REQUESTS; i++) {
             if (i % 10 == 0) {
-                // Random field names alone would rarely meet a field whose TTL is about to pass.
+                // Random field names alone would rarely hit a field that is about to expire.
                 String key = "hash" + i / 10 % 4;
                 engine.call("HSETEX", key, "PX", "" + (1 + i % 97), "FIELDS", "2", "a", "50",
                         "" + (char) ('b' + i % 7), "1");
@@ -162,7 +162,7 @@ class ChangeStreamTest {
             server.call("SELECT", "" + database);
             for (String key : texts(server.call("KEYS", "*"))) {
                 String type = server.call("TYPE", key).shown();
-                // Redis lists a hash until it looks at the fields and finds them all expired.
+                // Redis lists a hash until an access finds all of its fields expired.
                 if (!type.equals("hash") || !texts(server.call("HKEYS", key)).isEmpty()) {
                     all.put(database + " " + key,
                             server.call("PEXPIRETIME", key).shown() + " " + value(server, key, type)
@@ -223,7 +223,7 @@ class ChangeStreamTest {
                 }
                 int before = stream.length();
                 int allowed = 300 + 10 * (request.toString().length() + engine.call(request).shown().length());
-                // Older followers lack these operations, or order ties differently, so the effect is the result.
+                // Older Redis replicas lack these operations or order ties differently, so the result is replicated.
                 boolean storesResult = request.toString()
                         .matches("(?is).(bitop, (diff|andor|one).*|z.*aggregate, count.*|sort.* by,.*alpha.*store.*)");
                 if (stream.length() - before > allowed && !storesResult) {

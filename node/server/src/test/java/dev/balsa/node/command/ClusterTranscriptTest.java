@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Plays the transcripts on a cluster of three nodes: every command answers there as the engine does. But for those
- * between fronts and groups, which no client can send: what MULTI makes of them is tested instead.
+ * Plays the transcripts on a three-node cluster, where every command must reply as the engine does. Clients cannot send
+ * the internal commands between frontends and groups, so those are tested through MULTI instead.
  */
 @Integration
 class ClusterTranscriptTest {
@@ -36,7 +36,7 @@ class ClusterTranscriptTest {
 
     @Test
     void transcripts_are_the_same_through_the_frontend() throws IOException {
-        // The front of balsa up never allows DEBUG.
+        // The proxy of balsa up never allows DEBUG.
         assertThat(cluster.underOneLeader(UpCluster::frontend, frontend -> played(frontend, "balsa-|debug-")))
                 .isEmpty();
     }
@@ -51,7 +51,7 @@ class ClusterTranscriptTest {
         assertThat(cluster.underOneLeader(UpCluster::node, node -> played(node, "balsa-"))).isEmpty();
     }
 
-    /** @param but how the names of those begin that are not for this port */
+    /** @param but the name prefixes of the transcripts to skip on this port */
     private static List<String> played(Server server, String but) throws IOException {
         List<String> wrong = new ArrayList<>();
         for (Transcript transcript : TranscriptTest.transcripts().toList()) {

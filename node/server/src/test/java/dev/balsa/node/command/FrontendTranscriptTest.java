@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plays the transcripts of what fronts answer themselves: at each port of a cluster, and at a redis-server. */
+/**
+ * Plays the transcripts of commands that frontends serve themselves, on each port of a cluster and on a redis-server.
+ */
 @Integration
 class FrontendTranscriptTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/front");

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random requests whose keys belong to all of three groups, to a node and to a redis-server: plain, in transactions and
- * in scripts. Every reply is the same. A failure is replayed with -Dbalsa.seed=...; -Dbalsa.requests=... makes it
- * longer.
+ * Sends random requests whose keys span three groups to a node and to a redis-server: directly, in transactions and in
+ * scripts. All replies must match. -Dbalsa.seed=... replays a failure; -Dbalsa.requests=... lengthens the run.
  */
 @Integration
 class GroupsDifferentialTest {
@@ -32,9 +31,9 @@ class GroupsDifferentialTest {
     private static final int SHOWN = 40;
     private static final String SCRIPT = "return redis.pcall(unpack(ARGV))";
 
-    /** Cursors are each server's own; how a value is kept, and since when, is not promised of one that was lent. */
+    /** Cursors are server-specific, and a cross-group transaction need not preserve a value's encoding or idle time. */
     private static final Set<String> LEFT_OUT = Set.of("SELECT", "SCAN", "OBJECT", "MEMORY", "XINFO");
-    /** They touch keys that no script can declare. */
+    /** These commands access keys that a script cannot declare. */
     private static final Set<String> NOT_IN_SCRIPTS =
             Set.of("SWAPDB", "RANDOMKEY", "FLUSHALL", "FLUSHDB", "KEYS", "DBSIZE", "SORT", "SORT_RO");
 
@@ -74,7 +73,7 @@ class GroupsDifferentialTest {
         List<String> request = commands.next();
         String name = request.getFirst().toUpperCase(Locale.ROOT);
         boolean newer = name.matches("Z(REV)?RANK") && request.size() > 3;
-        // In a transaction Redis would have done it before it is known that it is refused here.
+        // In a transaction, Redis would have executed the command before Balsa's rejection is known.
         boolean overflows = name.matches("LSET|RESTORE") && request.size() > 2 && request.get(2).length() > 9;
         return LEFT_OUT.contains(name) || newer || overflows ? next(commands) : request;
     }
@@ -110,7 +109,7 @@ class GroupsDifferentialTest {
         List<List<String>> queue = new ArrayList<>(List.of(first));
         for (int i = random.nextInt(4); i > 0; i--) {
             List<String> request = next(commands);
-            // Where the patterns lead of what another SORT is about to store, nobody knows beforehand.
+            // The keys that a SORT's patterns reach cannot be known in advance if another SORT stores its input.
             if (!isSort(request) || queue.stream().noneMatch(GroupsDifferentialTest::isSort)) {
                 queue.add(request);
             }
@@ -151,7 +150,7 @@ class GroupsDifferentialTest {
         return request.getFirst().toUpperCase(Locale.ROOT).startsWith("SORT");
     }
 
-    /** Its keys are declared, as Redis asks for. */
+    /** Runs the request in a script that declares its keys, as Redis requires. */
     private void script(List<String> request, RespConnection ours, RespConnection redis) throws IOException {
         Args words = Args.of(request.toArray(String[]::new));
         Command command = Commands.TABLE.find(words);

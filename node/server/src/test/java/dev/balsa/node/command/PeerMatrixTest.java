@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each supported server as the source of an import, a scan and a PSYNC migration, and then as a follower. */
+/** Each supported server as the source of an import, a scan and a PSYNC migration, and then as a Redis replica. */
 @Integration
 class PeerMatrixTest {
     private static final int REQUESTS = Integer.getInteger("balsa.requests", 2_000);
@@ -108,7 +108,9 @@ class PeerMatrixTest {
         }
     }
 
-    /** The templates give every follower the newest features, in the copy and in the stream. */
+    /**
+     * The templates expose every Redis replica to the newest features, in the full synchronization and in the stream.
+     */
     private void follow(RespConnection balsa, int port, RespConnection follower, PeerCommands writes, boolean fieldTtls)
             throws IOException {
         Random random = new Random(seed);
@@ -155,7 +157,7 @@ class PeerMatrixTest {
             assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace", "--by", "scan"))
                     .contains("'numbers'");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:0");
-            // A user who may not scan leaves the test to the copy.
+            // If the user may not run SCAN, the check happens during the full synchronization.
             source.call("ACL", "SETUSER", "default", "-scan");
             assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace")).contains("'numbers' is a");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:1");
@@ -244,7 +246,7 @@ class PeerMatrixTest {
             lines.add("group " + name + field(group, "last-delivered-id").shown());
             for (Reply pending : items(server.call("XPENDING", key, name, "-", "+", "100000"))) {
                 String id = ((Reply.Bulk) items(pending).getFirst()).bytes();
-                // An older follower keeps the consumer of a released entry that was deleted before.
+                // An older Redis replica keeps the consumer of a released entry that was already deleted.
                 boolean exists = !items(server.call("XRANGE", key, id, id)).isEmpty();
                 lines.add("pending " + name + " " + id + (exists ? items(pending).get(1).shown() : ""));
             }

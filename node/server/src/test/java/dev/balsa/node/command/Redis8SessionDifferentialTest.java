@@ -37,9 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands that {@link Redis8DifferentialTest} leaves out, against a whole node: connections, transactions,
+ * Tests the commands that {@link Redis8DifferentialTest} omits against a whole node: connections, transactions,
  * Pub/Sub, scripts, users, the server and the cluster. Each request runs in a short session, in RESP2 or RESP3. The
- * replies are those of Redis 8.8 or of Redis 7.2, but for what docs/compatibility.md lists.
+ * replies are those of Redis 8.8 or Redis 7.2, except for the differences in docs/reference/compatibility.md.
  */
 @Integration
 class Redis8SessionDifferentialTest {
@@ -154,16 +154,16 @@ class Redis8SessionDifferentialTest {
             // The error names the alternative.
             case "cluster|reset" -> our.contains("balsa cluster remove");
             case "acl|load", "acl|save" -> our.contains("not configured to use an ACL file");
-            // Redis has one child process, and may schedule or refuse what Balsa starts.
+            // Redis has one child process, and may schedule or reject an operation that Balsa starts.
             case "bgsave", "bgrewriteaof", "save" -> their.matches("(?s).*(scheduled|started|progress|child).*")
                     && (accepted || our.contains("progress")) || our.contains("progress");
             // The pipelined RESET may end the tracking before the invalidation is sent.
             case "flushall", "flushdb" -> prelude.contains("TRACKING") && accepted;
-            // Forms that Redis refuses: Valkey's filters, a plus sign, a subscription in a transaction.
+            // Forms that Redis rejects: Valkey's filters, a plus sign, a subscription in a transaction.
             case "client|list" -> their.contains("syntax error");
             case "lolwut", "slowlog|get" -> accepted;
             case "ssubscribe" -> prelude.equals("MULTI") && accepted;
-            // Client IDs and cursors mean something to one server alone.
+            // Client IDs and cursors are server-specific.
             case "client|tracking" -> request.contains("REDIRECT") && (our + their).contains("does not exist");
             case "client|kill", "client|unblock" -> request.stream().anyMatch(word -> word.matches("[0-9]+"));
             case "scan" -> accepted && !request.get(1).equals("0");

@@ -20,13 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Client-side caching: several connections of both protocol versions read, write and track at random, on a node and on
- * a redis-server; after every step each connection has got the same. The seed is printed; -Dbalsa.seed=... replays it.
+ * Client-side caching: several RESP2 and RESP3 connections read, write and track at random, on a node and on a
+ * redis-server. After every step the corresponding connections have received the same output. The seed is printed;
+ * -Dbalsa.seed=... replays it.
  */
 @Integration
 class TrackingDifferentialTest {
     private static final int CONNECTIONS = 6;
-    /** It speaks RESP2 and listens to the channel of invalidations; others redirect to it. */
+    /** A RESP2 connection subscribed to the invalidation channel; the others redirect to it. */
     private static final int LISTENER = 5;
     private static final int STEPS = Integer.getInteger("balsa.requests", 6_000);
     private static final String[] KEYS = {"a", "a1", "a2", "b", "b1", "c", "l", "h"};
@@ -89,7 +90,7 @@ class TrackingDifferentialTest {
             compare(i, List.of(List.of("HELLO", "3")));
         }
         int told = 0;
-        // Without any client that tracks, keys that were read are forgotten here: one does all the time.
+        // Balsa forgets the keys that were read when no client is tracking, so one client tracks throughout.
         compare(0, one("CLIENT TRACKING ON"));
         for (int step = 0; step < STEPS; step++) {
             int connection = random.nextInt(LISTENER);
@@ -124,7 +125,7 @@ class TrackingDifferentialTest {
             RespConnection reader = server.get(1);
             reader.call("HELLO", "3");
             reader.call("CLIENT", "TRACKING", "ON");
-            // A key that dies before it is read is nobody's copy: then another one lives twice as long.
+            // A key that expires before it is read is never cached; retry with a new key and twice the TTL.
             String key = "";
             Reply read = new Reply.Nil('_');
             for (int millis = 40; !(read instanceof Reply.Bulk); millis *= 2) {
@@ -189,7 +190,7 @@ class TrackingDifferentialTest {
         for (String line : List.of("MULTI", "GET a", "CLIENT TRACKING ON", "GET b", "EXEC", "PING end")) {
             reader.send(List.of(line.split(" ")));
         }
-        // The group runs before the front has taken note, so a change of b in between would go unheard.
+        // The group runs before the frontend has registered the read, so a change of b in between would be missed.
         assertThat(until(reader, "end")).hasSize(6).last().isEqualTo(invalidated("b"));
         ours.get(0).call("SET", "a", "1");
         ours.get(0).call("SET", "b", "1");
@@ -197,7 +198,7 @@ class TrackingDifferentialTest {
         assertThat(until(reader, "end")).containsExactly(invalidated("b"));
     }
 
-    /** The reply, which messages may precede. */
+    /** Returns the reply, skipping any messages that precede it. */
     private static Reply beyondMessages(RespConnection client, List<String> request) throws IOException {
         client.send(request);
         Reply reply = client.receive();
@@ -239,7 +240,7 @@ class TrackingDifferentialTest {
         for (String mode : MODES) {
             words.append(random.nextInt(3) == 0 ? " " + mode : "");
         }
-        // Redis 7.0 answers twice when two prefixes that are not the first overlap.
+        // Redis 7.0 replies twice when two prefixes other than the first overlap.
         for (int i = random.nextInt(3); i > 0 && words.indexOf("BCAST") > 0; i--) {
             words.append(" PREFIX ").append(pick(PREFIXES));
         }
@@ -249,7 +250,7 @@ class TrackingDifferentialTest {
         return words.toString();
     }
 
-    /** Redis 7.0 puts a client's own invalidations into the reply of EXEC; one of RESP2 gets none. */
+    /** Redis 7.0 puts a client's own invalidations into the reply of EXEC; a RESP2 client gets none. */
     private List<List<String>> transaction(String[] commands) {
         List<List<String>> all = new ArrayList<>(one("MULTI"));
         for (int i = random.nextInt(4); i >= 0; i--) {
@@ -277,7 +278,7 @@ class TrackingDifferentialTest {
 
     // -- both servers -----------------------------------------------------------------------------------------------
 
-    /** Sends the requests on one connection of each server; then every connection shows what it has got. */
+    /** Sends the requests on one connection of each server, then compares the output of all connections. */
     private int compare(int connection, List<List<String>> requests) throws IOException {
         history.add(connection + ": " + requests);
         for (List<String> request : requests) {
@@ -286,7 +287,7 @@ class TrackingDifferentialTest {
         }
         int told = 0;
         for (int i = 0; i < CONNECTIONS; i++) {
-            // Its own first: then all invalidations have left.
+            // Start with the sender: after its reply, all invalidations have been sent.
             int at = (connection + i) % CONNECTIONS;
             boolean own = at == connection;
             boolean ids = own && requests.getFirst().getFirst().equals("CLIENT");
@@ -302,7 +303,7 @@ class TrackingDifferentialTest {
         return told;
     }
 
-    /** @param own whether it has sent the requests: what BCAST brings may come behind the next reply */
+    /** @param own whether this client sent the requests; BCAST invalidations may then follow the next reply */
     private List<String> received(RespConnection client, boolean own) throws IOException {
         List<String> got = new ArrayList<>();
         for (int i = own ? 2 : 1; i > 0; i--) {
@@ -317,7 +318,7 @@ class TrackingDifferentialTest {
         return request.stream().map(word -> word.startsWith("@") ? "" + (first + word.charAt(1) - '0') : word).toList();
     }
 
-    /** Ids of clients are told by their places. */
+    /** Replaces client IDs with connection indexes. */
     private static List<String> shown(List<String> replies, long first) {
         List<String> shown = new ArrayList<>();
         for (String reply : replies) {
@@ -327,7 +328,7 @@ class TrackingDifferentialTest {
             }
             shown.add(text.contains("proto") ? "greeting" : text.replaceAll("Nil\\[type=[*$_]\\]", "nil"));
         }
-        // Which of a command's keys is told first is nobody's business.
+        // The order of the invalidations for one command's keys is unspecified.
         Collections.sort(shown);
         return shown;
     }

@@ -12,14 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/** What {@code balsa up} starts: three nodes, one group, a front, each a process. Ended with {@link #close}. */
+/** The processes that {@code balsa up} starts: three nodes with one group, and a proxy. Stopped by {@link #close}. */
 final class UpCluster implements AutoCloseable {
     private static final int NODES = UpPorts.NODES;
     private static final int START_SECONDS_MAX = 150;
     private static final int ATTEMPTS_MAX = 5;
 
     private static final Pattern MASTER = Pattern.compile("master - \\d+ \\d+ (\\d+) connected");
-    /** What is said of a reply that tells a client to try again. */
+    /** Matches the mismatch message for a reply that asks the client to retry. */
     private static final Pattern REFUSED =
             Pattern.compile("but was +\\(error\\) (TRYAGAIN|CLUSTERDOWN|MOVED|LOADING) ");
 
@@ -27,7 +27,7 @@ final class UpCluster implements AutoCloseable {
     private final Path log;
     private final UpPorts ports = UpPorts.free();
 
-    /** @param directory where everything lies */
+    /** @param directory the directory for all files */
     UpCluster(Path directory) throws IOException {
         log = directory.resolve("up.log");
         configure(directory.resolve("up"));
@@ -37,7 +37,7 @@ final class UpCluster implements AutoCloseable {
         Awaitility.await().atMost(START_SECONDS_MAX, TimeUnit.SECONDS).until(this::isReady);
     }
 
-    /** As {@code balsa up} would do it, but that DEBUG is allowed, and who leads stays, also if he is slow at times. */
+    /** Writes the configuration as {@code balsa up} would, but allows DEBUG and keeps the leader even if it is slow. */
     private void configure(Path directory) throws IOException {
         List<String> lines = new ArrayList<>(List.of("dir .", "groups 1", "enable-debug-command yes",
                 "spread-leaders-after-millis 0", "election-timeout-millis 3000"));
@@ -65,35 +65,35 @@ final class UpCluster implements AutoCloseable {
         return said.contains("ready 127.0.0.1");
     }
 
-    /** A connection to the front. */
+    /** Connects to the proxy. */
     RespConnection frontend() throws IOException {
         return new RespConnection(ports.frontend());
     }
 
-    /** A connection to the port for plain clients of a node that does not lead, a front itself. */
+    /** Connects to the non-cluster port of a follower, which is itself a frontend. */
     RespConnection follower() throws IOException {
         return new RespConnection(ports.plain(1 + leader() % NODES));
     }
 
-    /** A connection to the port for cluster-aware clients of the node that leads. */
+    /** Connects to the cluster port of the leader. */
     RespConnection node() throws IOException {
         return new RespConnection(ports.cluster(leader()));
     }
 
-    /** One of the ways to the cluster. */
+    /** A way to connect to the cluster. */
     interface Port {
         RespConnection connect(UpCluster cluster) throws IOException;
     }
 
-    /** What is done with a connection; the result is what was wrong. */
+    /** A scenario on one connection, which returns the mismatches. */
     interface Conversation {
         List<String> hold(RespConnection connection) throws IOException;
     }
 
     /**
-     * Holds a conversation under one leader: if a slow machine has made the nodes elect another one meanwhile, or take
-     * the leader for dead, what was said to it may have been refused, or its outcome be unknown, which ends the
-     * connection. So it is held again.
+     * Runs a conversation under a single leader, and repeats it if it was disturbed. On a slow machine the nodes may
+     * elect another leader or consider the leader dead. Requests may then be rejected, or have an unknown outcome,
+     * which closes the connection.
      */
     List<String> underOneLeader(Port way, Conversation conversation) throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -113,7 +113,7 @@ final class UpCluster implements AutoCloseable {
         }
     }
 
-    /** The term in which the group is led, -1 if the leader is just being replaced. */
+    /** Returns the leader's term, or -1 during a leader change. */
     private long term() throws IOException {
         int leader = leader();
         try (RespConnection node = new RespConnection(ports.cluster(leader))) {
@@ -133,7 +133,7 @@ final class UpCluster implements AutoCloseable {
                         return i;
                     }
                 } catch (IOException broken) {
-                    // Who no longer leads may end the connection instead of an answer.
+                    // A deposed leader may close the connection instead of replying.
                 }
             }
             if (System.nanoTime() > end) {

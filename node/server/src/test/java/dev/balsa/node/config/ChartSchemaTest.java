@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The Helm chart's schema of values knows every directive that there is, and what it takes. */
+/** The Helm chart's values schema contains every directive and its type. */
 class ChartSchemaTest {
     private static final Path SCHEMA = Path.of("../../deploy/helm/balsa/values.schema.json");
     private static final String BEGIN = "\"$comment\": \"made from the table of directives\",\n";
@@ -32,7 +32,7 @@ class ChartSchemaTest {
             return;
         }
 
-        // It may know more: a chart is used with nodes of the version before, too.
+        // The schema may contain more, because a chart is also used with nodes of the previous release.
         assertThat(lines(schema.substring(from, to)))
                 .as("after a change of directives: mvn -pl node/server -am test -Dtest=ChartSchemaTest -Dsurefire.failIfNoSpecifiedTests=false "
                         + "-Dbalsa.write-schema=true")
@@ -57,7 +57,7 @@ class ChartSchemaTest {
         };
     }
 
-    /** YAML takes a bare yes for true. */
+    /** YAML parses an unquoted yes as true. */
     private static String choice(List<String> choices) {
         String words = choices.stream().map(word -> "\"" + word + "\"").collect(Collectors.joining(", "));
         return "{\"enum\": [" + words + (choices.contains("yes") ? ", true" : "")

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each directive that counts at the start is asked for by its name somewhere. Of those that count at once, a node
- * checks it when it starts.
+ * Each directive that requires a restart is read by name somewhere. A node checks the dynamic ones itself at startup.
  */
 class DirectivesAreReadTest {
     private static final List<String> TABLES = List.of("Directives.java", "ConnectionDirectives.java", "TlsDirectives.java");
@@ -28,7 +27,7 @@ class DirectivesAreReadTest {
             }
         }
         assertThat(Directives.TABLE.all())
-                // What takes no other value than its default says so in a note.
+                // A directive that accepts only its default has a note to that effect.
                 .filteredOn(row -> row.effect() == Directive.Effect.AT_START && row.note().isEmpty())
                 .extracting(Directive::name)
                 .filteredOn(name -> code.indexOf('"' + name + '"') < 0)

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The page of all directives says what the table says. With -Dbalsa.docs.rewrite=true it is written anew. */
+/** The directive reference page matches the table. -Dbalsa.docs.rewrite=true regenerates it. */
 class DirectivesPageTest {
     private static final Path PAGE = Path.of("../../docs/configuration.md");
     private static final String BEGIN = "<!-- made from the table of directives: DirectivesPageTest -->\n";
@@ -48,7 +48,7 @@ class DirectivesPageTest {
                 : "`" + (row.kind() instanceof Kind.Bytes ? size(Long.parseLong(row.initial())) : row.initial()) + "`";
     }
 
-    /** As people write it. */
+    /** Formats a size with its unit, as in a configuration file. */
     private static String size(long bytes) {
         String[] units = {"", "kb", "mb", "gb"};
         int unit = 0;

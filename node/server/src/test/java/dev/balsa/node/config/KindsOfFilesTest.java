@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files of the kinds that Redis and Valkey come with start a node as they are, whatever editor they went through. */
+/** Typical Redis and Valkey configuration files start a node unchanged, whichever editor saved them. */
 class KindsOfFilesTest {
     private static final Path KINDS = Path.of("src/test/resources/config/kinds");
 
@@ -58,7 +58,7 @@ class KindsOfFilesTest {
 
     @Test
     void the_unit_of_debian_overrides_what_its_file_says() throws IOException {
-        // Relative to the working directory, which is another one here.
+        // The include path is relative to the working directory, which is different here.
         Path file = Files.writeString(directory.resolve("redis.conf"), Files.readString(KINDS.resolve("debian.conf"))
                 .replace("conf.d", KINDS.toAbsolutePath() + "/conf.d"));
         NodeConfig config = NodeConfig.load(file, List.of("--supervised", "systemd", "--daemonize", "no"));

@@ -31,7 +31,7 @@ class NodeConfigTest {
         assertThat(config.warnings()).isEmpty();
     }
 
-    /** Who named addresses before protected mode was kept served everybody there, and still does. */
+    /** For compatibility, an explicit non-loopback bind address turns protected mode off. */
     @Test
     void a_bind_line_decides_who_may_connect_unless_protected_mode_is_said() {
         assertThat(of("bind 127.0.0.1 -::1").value("protected-mode")).isEqualTo("yes");

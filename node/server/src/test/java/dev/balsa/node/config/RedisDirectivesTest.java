@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every directive of Redis 7.2 does the same in a file, as an argument and by CONFIG SET. */
+/** Every directive of Redis 7.2 behaves the same in a file, as an argument and with CONFIG SET. */
 class RedisDirectivesTest {
     private static final Path TABLE = Path.of("src/test/resources/config/redis-7.2.directives");
 
@@ -25,7 +25,7 @@ class RedisDirectivesTest {
      * A line of the table.
      *
      * @param fate counts, ignored or refused
-     * @param fixed whether CONFIG SET takes no other value
+     * @param fixed whether CONFIG SET rejects any other value
      */
     record Row(String fate, boolean fixed, String name, List<String> values) {
         static Row of(String line) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What stands before the commands. */
+/** The preamble that precedes the commands. */
 class AofOutputTest {
     @Test
     void a_preamble_of_what_was_read_is_one_that_redis_knows(@TempDir Path directory) throws IOException {

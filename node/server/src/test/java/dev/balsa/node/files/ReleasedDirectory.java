@@ -10,18 +10,18 @@ import java.util.Arrays;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Directories as the first released version left them. Stateless. */
+/** Data directories written by the first release. Stateless. */
 public final class ReleasedDirectory {
     private static final int CHUNK_BYTES = 1 << 16;
 
     private ReleasedDirectory() {}
 
-    /** That of {@code balsa server}: killed after a snapshot and more writes. */
+    /** Unpacks a directory of {@code balsa server}, killed after a snapshot and further writes. */
     public static Path oneGroup(Path into) throws IOException {
         return unpack("/released/one-group.zip", into);
     }
 
-    /** That of the first node of {@code balsa up --groups 3}: stopped. */
+    /** Unpacks the directory of the first node of {@code balsa up --groups 3}, stopped cleanly. */
     public static Path threeGroups(Path into) throws IOException {
         return unpack("/released/three-groups.zip", into);
     }
@@ -41,7 +41,7 @@ public final class ReleasedDirectory {
         return into;
     }
 
-    /** With holes where there are zeros: the end of a log is 32 MiB of them. */
+    /** Writes a sparse file, because a log ends with 32 MiB of zeros. */
     private static void copy(InputStream from, Path to) throws IOException {
         byte[] zeros = new byte[CHUNK_BYTES];
         try (RandomAccessFile file = new RandomAccessFile(to.toFile(), "rw")) {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Node "a", which follows node "b" in group 2. No network is asked for "b..invalid", which cannot be a name. */
+/** Node "a" follows node "b" in group 2. "b..invalid" is not a valid host name, so it causes no DNS query. */
 class ReadinessTest {
     private static final long APPLIED = 5_000;
 
@@ -48,7 +48,7 @@ class ReadinessTest {
         return new Readiness(node, members).unready();
     }
 
-    /** BALSA STATUS of the leader, as far as it is read. */
+    /** Returns the fields of the leader's BALSA STATUS that are read. */
     private static CompletableFuture<byte[]> committed(String address, long index) {
         assertThat(address).isEqualTo("b..invalid:5");
         RespWriter reply = new RespWriter(128);

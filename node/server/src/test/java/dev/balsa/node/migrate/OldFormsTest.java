@@ -6,7 +6,7 @@ import dev.balsa.proto.resp.Args;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Redis 6.2 sends (as its stream was seen) says when it ends, however late it is taken. */
+/** Relative TTLs in a recorded Redis 6.2 stream become absolute expiry times, however late they are applied. */
 class OldFormsTest {
     @ParameterizedTest
     @CsvSource({

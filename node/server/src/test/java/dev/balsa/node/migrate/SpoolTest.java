@@ -10,7 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What comes out of a spool is what went in, whoever is faster. */
+/** A spool returns exactly the bytes written, whether the reader or the writer is faster. */
 class SpoolTest {
     private static final int TURNS = 400;
     private static final int MOST = 300_000;
@@ -27,7 +27,7 @@ class SpoolTest {
         long read = BEGIN;
         try (Spool spool = new Spool(directory, BEGIN)) {
             for (int turn = 0; turn < TURNS; turn++) {
-                // Now one is faster, now the other.
+                // The reader and the writer take turns being faster.
                 int writes = turn / 50 % 2 == 0 ? 1 : random.nextInt(4);
                 for (int i = 0; i < writes; i++) {
                     int length = 1 + random.nextInt(MOST);

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A stock redis-server follows a node, and has the same data. */
+/** A stock redis-server replicates a node and holds the same data. */
 @Integration
 class PsyncServerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int TIMEOUT_MILLIS = 20_000;
 
-    /** Each goes through another way of being told: as sent, with its time, by what it did, by what it left. */
+    /** Covers each way of replicating a write: verbatim, with its time, by its effect, and by its result. */
     private static final String WRITES = """
             SET {a}s 41 PX 60
             INCR {a}n
@@ -161,7 +161,7 @@ class PsyncServerTest {
         }
     }
 
-    /** What was written before the mark is there when the mark is, and what dies soon is dead. */
+    /** Waits until the marker, and so every earlier write, is replicated and the short-lived keys have expired. */
     private static void awaitSame(RespClient balsa, RespClient follower, String mark) throws IOException {
         Awaitility.await().atMost(TIMEOUT).until(() -> {
             balsa.ask("SET", "mark", mark);

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Where a copy's place is, who can go on, and who is cut. */
+/** The offset of a full synchronization, and the replicas that can resume or are disconnected. */
 class ReplicationBacklogTest {
     private static final int MIB = 1 << 20;
 

@@ -14,17 +14,17 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of replicas in memory, in one thread, in virtual time, from a seed: the same seed and the same calls give the
- * same run.
+ * A deterministic in-memory group of replicas that runs in one thread and in virtual time. The same seed and the same
+ * calls give the same run.
  *
- * <p>It is no Raft but what Raft looks like from above. There is one committed log. A leader has a tail of entries that
- * are not committed yet; when another is elected, a random part of that tail, from its front, has reached the new
- * leader and is committed by it, the rest is gone, and the old leader learns neither: its proposals end as unknown. A
- * leader that is cut off goes on believing that it leads, but commits nothing and confirms no read. Messages take a
- * random time, and what is lost is sent again. Crashed replicas lose everything but their log and their last snapshot,
- * and replay them; a replica whose next entry is gone from the leader's log gets its snapshot.
+ * <p>It does not implement Raft, but models the behavior that a state machine observes. There is one committed log. A
+ * leader has a tail of uncommitted entries. When another leader is elected, it commits a random prefix of that tail and
+ * the rest is lost; the old leader's proposals all end with an unknown outcome. An isolated leader still believes that
+ * it is the leader, but commits nothing and confirms no read. Messages have random delays, and lost ones are
+ * retransmitted. A crashed replica keeps only its log and its last snapshot, and replays them. A replica whose next
+ * entry is no longer in the leader's log receives the leader's snapshot.
  *
- * <p>Time passes in {@link #run} and {@link #runUntilQuiet} only. Owned by one thread, which is also the apply thread
+ * <p>Time advances only in {@link #run} and {@link #runUntilQuiet}. Owned by one thread, which is also the apply thread
  * of all state machines.
  */
 public final class InMemoryRaft {
@@ -50,8 +50,8 @@ public final class InMemoryRaft {
     private long term;
 
     /**
-     * @param directory for snapshots
-     * @param machines makes the state machine of a replica, by number from 0
+     * @param directory the directory for snapshots
+     * @param machines creates the state machine of a replica, given its zero-based number
      */
     public InMemoryRaft(long seed, Path directory, int count, IntFunction<StateMachine> machines) {
         this.random = new Random(seed);
@@ -65,13 +65,13 @@ public final class InMemoryRaft {
         return replicas.get(number);
     }
 
-    /** @param delayMillisMax of a message, at least 0 and at random up to this */
+    /** @param delayMillisMax the maximum delay of a message; each delay is random between 0 and this value */
     public InMemoryRaft delay(int delayMillisMax) {
         this.delayMillisMax = delayMillisMax;
         return this;
     }
 
-    /** @param probability that a message is lost and sent again later */
+    /** @param probability the probability that a message is lost and retransmitted later */
     public InMemoryRaft loss(double probability) {
         if (probability < 0 || probability >= 1) {
             throw new IllegalArgumentException("a loss of " + probability);
@@ -93,7 +93,7 @@ public final class InMemoryRaft {
         now = end;
     }
 
-    /** Until no message is on its way. */
+    /** Runs until no message is in flight. */
     public void runUntilQuiet() {
         while (!events.isEmpty()) {
             step();
@@ -126,7 +126,7 @@ public final class InMemoryRaft {
         broadcast();
     }
 
-    /** Only what the next leader has received survives of the tail: its front, at random. */
+    /** Keeps a random prefix of the tail: the part that the next leader has received. */
     private void keepSome(InMemoryRaftGroup leader) {
         int kept = random.nextInt(leader.tail().size() + 1);
         log.addAll(leader.tail().subList(0, kept));
@@ -144,7 +144,7 @@ public final class InMemoryRaft {
         return newest;
     }
 
-    /** Ends a replica without a word: what it had not told anyone is gone. */
+    /** Crashes a replica. Entries that it has not replicated are lost. */
     public void crash(int number) {
         InMemoryRaftGroup replica = replicas.get(number);
         if (replica.leadsTerm() == term && term > 0) {
@@ -164,7 +164,7 @@ public final class InMemoryRaft {
         broadcast();
     }
 
-    /** Cuts a replica off: it neither hears nor is heard. */
+    /** Isolates a replica, so that it neither sends nor receives messages. */
     public void isolate(int number) {
         replicas.get(number).connect(false);
     }
@@ -179,7 +179,7 @@ public final class InMemoryRaft {
         broadcast();
     }
 
-    // What the replicas ask
+    // Called by the replicas
 
     List<InMemoryRaftGroup> replicas() {
         return replicas;
@@ -214,7 +214,7 @@ public final class InMemoryRaft {
         events.add(new Event(at, eventNumber++, action));
     }
 
-    /** Tells everybody how much is committed. */
+    /** Sends the commit index to all replicas. */
     void broadcast() {
         int committed = log.size();
         for (InMemoryRaftGroup replica : replicas) {

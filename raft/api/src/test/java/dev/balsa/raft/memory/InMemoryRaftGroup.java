@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of an {@link InMemoryRaft}. Owned by the thread that runs the simulation; what others may call only
- * there.
+ * One replica of an {@link InMemoryRaft}. Owned by the simulation's thread; even methods that are normally thread-safe
+ * may be called only there.
  */
 public final class InMemoryRaftGroup implements RaftGroup {
     private record Snapshot(Path directory, long lastIndex, long lastTerm) {}
@@ -30,15 +30,15 @@ public final class InMemoryRaftGroup implements RaftGroup {
     private @Nullable Snapshot snapshot;
 
     private long applied;
-    /** How much of the log this replica has on its own disk; survives a crash. */
+    /** The length of the log on this replica's own disk; survives a crash. */
     private long persisted;
-    /** Term this replica believes to lead, 0 = none. */
+    /** The term in which this replica believes it is the leader, 0 = none. */
     private long leads;
 
     private Leadership leadership = new Leadership(0, null, false);
     private final List<InMemoryRaft.Entry> tail = new ArrayList<>();
     private final ArrayDeque<Proposal> tailProposals = new ArrayDeque<>();
-    /** Committed, not applied yet: index to proposal. */
+    /** Proposals that are committed but not yet applied, by index. */
     private final TreeMap<Long, Proposal> committedProposals = new TreeMap<>();
 
     private final TreeMap<Long, List<ReadDone>> readsThatWait = new TreeMap<>();
@@ -54,7 +54,7 @@ public final class InMemoryRaftGroup implements RaftGroup {
         return "memory";
     }
 
-    /** Its Raft address. */
+    /** Returns the replica's Raft address. */
     public String address() {
         return "replica-" + number + ":1";
     }
@@ -96,7 +96,7 @@ public final class InMemoryRaftGroup implements RaftGroup {
         });
     }
 
-    // What happens to it
+    // Events of the simulation
 
     void lead(long term) {
         fail("elected in another term");
@@ -121,7 +121,7 @@ public final class InMemoryRaftGroup implements RaftGroup {
         for (Proposal proposal = tailProposals.poll(); proposal != null; proposal = tailProposals.poll()) {
             proposal.failed(new RaftFailure.OutcomeUnknown(reason));
         }
-        // What another leader committed of the old tail is applied without its proposal.
+        // Entries of the old tail that another leader committed are applied without their proposals.
         for (Proposal proposal : List.copyOf(committedProposals.values())) {
             proposal.failed(new RaftFailure.OutcomeUnknown(reason));
         }
@@ -152,7 +152,7 @@ public final class InMemoryRaftGroup implements RaftGroup {
         }
     }
 
-    /** What the others no longer have in their logs comes as a snapshot, unless this replica's own log has it. */
+    /** Installs the leader's snapshot if it covers entries that this replica's own log lacks. */
     private void installIfBehind() {
         for (InMemoryRaftGroup other : raft.replicas()) {
             Snapshot theirs = other.snapshot;
@@ -212,7 +212,7 @@ public final class InMemoryRaftGroup implements RaftGroup {
         return tail;
     }
 
-    /** The whole tail is in the committed log now, at its end. */
+    /** Called when the whole tail has been appended to the committed log. */
     void committedTail() {
         long first = raft.log().size() - tail.size() + 1L;
         for (Proposal proposal = tailProposals.poll(); proposal != null; proposal = tailProposals.poll()) {
@@ -221,12 +221,12 @@ public final class InMemoryRaftGroup implements RaftGroup {
         tail.clear();
     }
 
-    /** Another leader has decided about the tail; its proposals wait until this one hears of it. */
+    /** Another leader has decided the fate of the tail; its proposals wait until this replica learns of that. */
     void forgetTail() {
         tail.clear();
     }
 
-    // Figures and the rest
+    // Status and other operations
 
     @Override
     public Leadership leadership() {

@@ -24,7 +24,7 @@ final class InMemoryRaftTest {
     private final List<ListMachine> machines = new ArrayList<>(List.of(new ListMachine(), new ListMachine(),
             new ListMachine()));
 
-    /** Counts how a proposal or a read ended. */
+    /** Records the outcomes of a proposal or a read. */
     private static final class End implements ListMachine.Applied, RaftGroup.ReadDone {
         int applied;
         final List<RaftFailure> failures = new ArrayList<>();
@@ -176,7 +176,7 @@ final class InMemoryRaftTest {
                 default -> {}
             }
         } catch (IllegalStateException e) {
-            // It could not win an election now.
+            // The replica cannot win an election in the current state.
             assertThat(e).hasMessageContaining("cannot win");
         }
     }

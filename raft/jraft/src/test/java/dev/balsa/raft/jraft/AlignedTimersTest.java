@@ -39,7 +39,7 @@ class AlignedTimersTest {
         }
         for (int round = 0; round < 50; round++) {
             for (int i = 0; i < due.length; i++) {
-                // The next one is timed when the answer has come.
+                // The next timer is scheduled when the response arrives.
                 long answered = due[i] + random.nextLong(4);
                 due[i] = answered + AlignedTimers.aligned(answered, 70 - random.nextLong(2));
             }
@@ -56,7 +56,7 @@ class AlignedTimersTest {
         assertThat(AlignedTimers.aligned(7, 3)).isEqualTo(3);
     }
 
-    /** As JRaft would ask for after its clock was set back by an hour. */
+    /** JRaft would request such a delay after its clock was set back by an hour. */
     @Test
     void no_timer_lasts_longer_than_jraft_can_mean() {
         AlignedTimers.electionTimeout(1_500);

@@ -34,7 +34,7 @@ final class DesiredMembersTest {
             request(cluster, desired);
             awaitMembers(cluster, desired);
             assertThat(next.machine.values()).contains(1L);
-            // It counts: with the leader it is a majority.
+            // The new member votes: together with the leader it forms a quorum.
             Member third = cluster.members.stream()
                     .filter(m -> m != dead && m != next && m != cluster.leader()).findFirst().orElseThrow();
             third.close();
@@ -52,7 +52,7 @@ final class DesiredMembersTest {
             others.getFirst().close();
             await().atMost(TIMEOUT)
                     .until(() -> leader.group().status().followers().stream().anyMatch(f -> !f.alive()));
-            // Without the other one, which lives, the leader would be alone with a dead one.
+            // Removing the live follower would leave the leader alone with a dead one.
             request(cluster, List.of(leader.address, others.getFirst().address));
             assertThatThrownBy(() -> leader.group().changeMembers()).hasMessageContaining("no majority");
             assertThat(leader.group().peers()).hasSize(3);
@@ -77,7 +77,7 @@ final class DesiredMembersTest {
             AddressBook book = Objects.requireNonNull(leader.host).resources().book();
             await().atMost(TIMEOUT).until(() -> book.lines().stream()
                     .anyMatch(line -> line.contains("/" + moved.address + "/") && line.endsWith("/" + id)));
-            // The map may know only where it was, or already where it is.
+            // The map may hold either the member's old address or its new one.
             for (Map<String, String> map : List.of(before, after(before, moved.address, id))) {
                 leader.group().setDesiredMembers(map);
                 assertThat(leader.group().hasDesiredMembers()).isTrue();
@@ -113,7 +113,7 @@ final class DesiredMembersTest {
     }
 
     private static void request(TestCluster cluster, List<String> members) {
-        // None of them has an id that anybody has told.
+        // These IDs match none that a member has reported.
         var desired = members.stream().collect(Collectors.toMap(address -> address, address -> "id of " + address));
         cluster.members.stream().filter(Member::isOpen).forEach(m -> m.group().setDesiredMembers(desired));
     }

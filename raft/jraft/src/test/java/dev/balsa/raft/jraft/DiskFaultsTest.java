@@ -24,7 +24,7 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a replica does when its disk fails, lies or stands still while JRaft counts on it. */
+/** The behavior of a replica whose disk fails, returns corrupt data or stalls while JRaft depends on it. */
 final class DiskFaultsTest {
     private static final long MARK = 0x0123_4567_89ab_0000L;
     private static final int STALL_MILLIS = 10_000;
@@ -32,7 +32,7 @@ final class DiskFaultsTest {
     @TempDir
     Path root;
 
-    /** What the disks of members do to the next append, by address; it happens on JRaft's log thread. */
+    /** The fault for each member's next append, by address. It runs on JRaft's log thread. */
     private final Map<String, Runnable> faults = new ConcurrentHashMap<>();
 
     private TestCluster cluster(String name, int count, RaftLimits limits) {
@@ -48,7 +48,7 @@ final class DiskFaultsTest {
         return cluster;
     }
 
-    /** The log's thread is asked for the last entry on the disk while the append before it fails. */
+    /** The log thread is asked for the last entry on disk while the preceding append fails. */
     @Test
     void a_vote_behind_an_append_that_fails_comes_back_and_the_replica_too() throws Exception {
         try (var cluster = cluster("vote", 3, RaftLimits.of(4_096, 1)).calm()) {
@@ -69,7 +69,7 @@ final class DiskFaultsTest {
                     .anyMatch(frame -> frame.getMethodName().equals("getLastLogId")));
             fail.countDown();
             await().atMost(TIMEOUT).untilAsserted(() -> assertThat(vote.isAlive()).isFalse());
-            // With it one of the others is a majority.
+            // This member and one of the others form a quorum.
             cluster.hasty();
             leader.close();
             cluster.write(3);
@@ -91,7 +91,7 @@ final class DiskFaultsTest {
                     .setPreVote(false)
                     .build());
         } catch (IllegalStateException | AssertionError e) {
-            // No vote: that is what a log that cannot be written allows.
+            // A replica that cannot write its log may refuse to vote.
         }
     }
 
@@ -116,7 +116,7 @@ final class DiskFaultsTest {
             behind.restart();
             await().atMost(TIMEOUT).until(() -> leader.machine.failure.get() != null);
             assertThat(leader.machine.failure.get()).hasMessageContaining(file).hasMessageContaining("at offset");
-            // As its process does.
+            // Close the replica, as its process would.
             cluster.hasty();
             leader.close();
             cluster.write(2);

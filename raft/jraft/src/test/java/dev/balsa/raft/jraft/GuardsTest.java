@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guards around JRaft's hazards, one by one. */
+/** Tests each guard against a JRaft hazard. */
 final class GuardsTest {
     @TempDir
     Path root;
@@ -84,7 +84,7 @@ final class GuardsTest {
             assertThat(TestCluster.propose(member.group(), 2).get(30, TimeUnit.SECONDS).failure())
                     .isInstanceOf(RaftFailure.Closed.class);
             assertThat(member.machine.values()).containsExactly(1L);
-            // The machine had it in its hands: it is not the group's to end any more.
+            // The proposal was passed to the state machine, so the group no longer completes it.
             assertThat(poisoned).isNotDone();
         }
     }
@@ -127,7 +127,7 @@ final class GuardsTest {
             leader.restart();
             cluster.write(2);
             broken.awaitValue(2);
-            // A write that was tried again may be there twice; the machine itself takes no entry twice.
+            // A retried write may appear twice; the state machine itself never applies an entry twice.
             assertThat(broken.machine.values().stream().distinct()).containsExactly(1L, 2L);
             assertThat(broken.machine.failure.get()).isNull();
         }
@@ -151,7 +151,7 @@ final class GuardsTest {
             go.set(false);
             proposer.join();
             for (CompletableFuture<Outcome> outcome : outcomes) {
-                // A second end would have thrown in whoever caused it.
+                // A second completion would have thrown in its caller.
                 assertThat(outcome.get(30, TimeUnit.SECONDS)).isNotNull();
             }
         }

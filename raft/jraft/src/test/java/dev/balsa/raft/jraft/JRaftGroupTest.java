@@ -45,7 +45,7 @@ final class JRaftGroupTest {
             try (var cluster = new TestCluster(root.resolve(store), store, 1, stored)) {
                 cluster.members.forEach(Member::restart);
                 RaftGroup group = cluster.leader().group();
-                // Founding has put a configuration into the log, and nothing that the state machine gets.
+                // Bootstrap has logged a configuration entry, and no entry for the state machine.
                 await().atMost(TIMEOUT).until(() -> group.status().lastIndex() > 0
                         && group.status().appliedIndex() == group.status().lastIndex());
                 long before = group.status().logBytes();
@@ -83,7 +83,7 @@ final class JRaftGroupTest {
     void a_leader_learns_which_entries_all_members_read_and_who_does_not_answer() throws Exception {
         try (var cluster = TestCluster.calm(root, "formats", 3)) {
             Member leader = cluster.leader();
-            // Who is slow counts as one that does not answer.
+            // A slow member counts as unresponsive, so retry.
             await().atMost(TIMEOUT).until(() -> leader.group().memberFormats().get(30, TimeUnit.SECONDS)
                     .equals(new MemberFormats(1, true)));
             cluster.follower().close();

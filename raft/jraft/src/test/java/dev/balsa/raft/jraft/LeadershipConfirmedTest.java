@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What replicas say when a leader asks whether its term is still theirs. */
+/** The responses of replicas when a leader asks them to confirm its term. */
 final class LeadershipConfirmedTest {
     @TempDir
     Path root;

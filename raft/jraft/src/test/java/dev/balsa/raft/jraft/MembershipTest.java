@@ -33,7 +33,7 @@ final class MembershipTest {
             Member b = cluster.members.get(1);
             a.restart();
             b.restart();
-            // Two of three are a majority, but the third may hold a group's data.
+            // Two of three are a quorum, but the third may hold the data of an existing group.
             await().during(Duration.ofMillis(1_500)).atMost(TIMEOUT).until(() -> a.group().node() == null
                     && b.group().node() == null
                     && a.group().status().role().equals("waiting"));
@@ -77,7 +77,7 @@ final class MembershipTest {
             List<Member> others = cluster.members.stream().filter(m -> m != leader).toList();
             Member wiped = others.get(0);
             Member behind = others.get(1);
-            // The entry is on the leader and on the member that will forget it.
+            // The entry is on the leader and on the member that will lose it.
             await().atMost(TIMEOUT).until(() -> behind.machine.size() >= 1);
             behind.close();
             cluster.write(2);
@@ -91,7 +91,7 @@ final class MembershipTest {
                     && wiped.group().node() == null);
             leader.restart();
             behind.awaitValue(2);
-            // The leader takes the wiped member out and in again by itself.
+            // The leader removes the wiped member and adds it again automatically.
             wiped.awaitValue(2);
             await().atMost(TIMEOUT).until(() -> cluster.leader().group().peers().contains(wiped.address));
         }
@@ -110,7 +110,7 @@ final class MembershipTest {
             wiped.restart();
             cluster.awaitMember(wiped);
             assertThat(wiped.machine.values()).contains(1L);
-            // It counts: without the old leader these two are a majority.
+            // The member votes: without the old leader these two form a quorum.
             cluster.hasty();
             before.close();
             cluster.write(2);
@@ -127,20 +127,20 @@ final class MembershipTest {
             List<Member> others = cluster.members.stream().filter(m -> m != wiped).toList();
             others.forEach(Member::close);
             wiped.restart();
-            // All that the leader gets done before it is gone.
+            // This is the only step that the leader completes before it fails.
             assertThat(wiped.group().admit()).isNull();
             for (Member other : others) {
                 other.restart();
             }
             cluster.awaitMember(wiped);
             assertThat(wiped.machine.values()).contains(1L);
-            // It counts: with one of the others it is a majority.
+            // The member votes: together with one of the others it forms a quorum.
             others.getFirst().close();
             cluster.write(2);
         }
     }
 
-    /** Its list of members may be older than its removal: from a snapshot, say. */
+    /** The member's configuration may predate its removal, for example if it comes from a snapshot. */
     @Test
     void a_wiped_member_comes_back_when_it_takes_itself_for_one_still() throws Exception {
         try (var cluster = TestCluster.calm(root, "mistaken", 3)) {
@@ -195,7 +195,7 @@ final class MembershipTest {
         }
     }
 
-    /** Changes one bit of an entry's value; JRaft's own entries and all headers stay whole. */
+    /** Flips one bit of an entry's value. JRaft's own entries and all headers stay intact. */
     private static void damage(Path directory, long value) throws IOException {
         Path largest = directory;
         try (var files = Files.list(directory)) {
@@ -210,7 +210,7 @@ final class MembershipTest {
                 largest = file.toString().endsWith(".sst") ? file : largest;
             }
         }
-        // Compressed: any byte of the blocks of data will do.
+        // The file is compressed, so any byte of a data block will do.
         SnapshotTest.flip(largest, 40);
     }
 

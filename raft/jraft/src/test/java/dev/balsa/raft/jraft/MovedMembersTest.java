@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come back at other addresses, and configurations that do not agree. */
+/** Members that restart at different addresses, and configurations that disagree. */
 final class MovedMembersTest {
     @TempDir
     Path root;
@@ -55,7 +55,7 @@ final class MovedMembersTest {
         }
     }
 
-    /** As an operator does it: the others run on with the old address in their configuration until it is their turn. */
+    /** A rolling move: the other members keep the old address in their configuration until their own restart. */
     @Test
     void members_move_one_after_the_other_while_the_group_works() throws Exception {
         try (var cluster = TestCluster.started(root, "rolling", 3)) {
@@ -69,7 +69,7 @@ final class MovedMembersTest {
                 long expected = value;
                 await().atMost(TIMEOUT).until(() -> moving.machine.values().contains(expected));
             }
-            // Each of them counts: any two are a majority.
+            // Every member votes: any two form a quorum.
             for (Member member : List.copyOf(cluster.members)) {
                 member.close();
                 cluster.write(++value);
@@ -80,14 +80,12 @@ final class MovedMembersTest {
         }
     }
 
-    /**
-     * All configurations say already where everybody will be; only then the members are restarted, one after the other.
-     */
+    /** All configurations are first updated to the new addresses, and only then are the members restarted in turn. */
     @Test
     void members_move_to_where_all_configurations_expect_them_and_again() throws Exception {
         try (var cluster = TestCluster.started(root, "expected", 3)) {
             List<Member> members = List.copyOf(cluster.members);
-            // The second time the others are neither where their names say nor where they are configured.
+            // In the second round the others are at neither the addresses in their names nor the configured ones.
             for (long round = 1; round <= 2; round++) {
                 cluster.write(10 * round);
                 Member first = members.getFirst();
@@ -114,9 +112,7 @@ final class MovedMembersTest {
         }
     }
 
-    /**
-     * What a node knows of the others is its configuration, and there the leader has another address than it has today.
-     */
+    /** A node knows its peers from its configuration, in which the leader's address differs from its current one. */
     @Test
     void a_leader_that_has_yet_to_move_has_the_address_at_which_it_is_configured() throws Exception {
         try (var cluster = new TestCluster(root, "ids", 3, c -> c)) {
@@ -158,7 +154,7 @@ final class MovedMembersTest {
                         .contains(String.join(" ", second)));
                 assertThat(member.group().node()).isNull();
             }
-            // Mended, it is founded.
+            // With the configuration corrected, the group is bootstrapped.
             Member wrong = cluster.members.get(1);
             wrong.close();
             wrong.start(first);

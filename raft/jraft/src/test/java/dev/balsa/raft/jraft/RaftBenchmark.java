@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a measurement, run by hand: {@code RaftBenchmark self others directory groups seconds window
- * entryBytes store}. Every process prints its CPU; the one that leads group 0 proposes, after a time of idleness.
+ * One process of a manual benchmark: {@code RaftBenchmark self others directory groups seconds window entryBytes
+ * store}. Every process prints its CPU usage; the leader of group 0 starts proposing after an idle period.
  */
 final class RaftBenchmark {
     private static final int WARM_SECONDS = 15;

@@ -17,7 +17,7 @@ final class ReadIndexQuorumTest {
     private static final Endpoint C = new Endpoint("c", 1);
     private static final Endpoint D = new Endpoint("d", 1);
 
-    /** A round whose messages go nowhere until the test answers them. */
+    /** A round whose messages are held until the test answers them. */
     private static final class Round extends ReadIndexQuorum {
         final List<Endpoint> asked = new ArrayList<>();
         final List<InvokeCallback> answers = new ArrayList<>();

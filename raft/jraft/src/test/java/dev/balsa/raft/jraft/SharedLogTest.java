@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several groups in each of three hosts: one thread writes their logs. */
+/** Several groups on each of three hosts; one thread per host writes their logs. */
 final class SharedLogTest {
     private static final List<String> GROUPS = List.of("g0", "g1", "g2");
     private static final int CALM_MILLIS = 8_000;
@@ -60,7 +60,7 @@ final class SharedLogTest {
         }
     }
 
-    /** When all groups have leaders, they are believed in for longer: a busy machine must not make them elect. */
+    /** Starts the hosts, then raises the election timeout so that a busy machine causes no elections. */
     private List<Host> start() {
         List<Host> hosts = addresses.stream().map(Host::new).toList();
         GROUPS.forEach(name -> leader(hosts, name));

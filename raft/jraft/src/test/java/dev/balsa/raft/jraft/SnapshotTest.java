@@ -47,7 +47,7 @@ final class SnapshotTest {
         }
     }
 
-    /** JRaft's default of five minutes would restart the transfer of a large group for ever. */
+    /** JRaft's default of five minutes would restart the transfer of a large group forever. */
     @Test
     void the_duration_of_a_transfer_has_no_practical_limit() throws Exception {
         try (var cluster = TestCluster.started(root, "limit", 1)) {
@@ -67,7 +67,7 @@ final class SnapshotTest {
             for (long i = 1; i < 100; i++) {
                 cluster.write(i);
             }
-            // The log is kept back to the snapshot before the last.
+            // The log is retained back to the second-to-last snapshot.
             Member leader = cluster.leader();
             leader.save();
             for (long i = 100; i < 200; i++) {
@@ -79,7 +79,7 @@ final class SnapshotTest {
             away.restart();
             List<Long> expected = LongStream.rangeClosed(0, 200).boxed().toList();
             away.awaitValue(200);
-            // A write that was tried again may be there twice.
+            // A retried write may appear twice.
             assertThat(away.machine.values().stream().distinct()).isEqualTo(expected);
             assertThat(away.machine.loads()).isPositive();
         }
@@ -136,7 +136,7 @@ final class SnapshotTest {
         }
     }
 
-    /** JRaft does not count an entry yet while the state machine, or its client, has it already. */
+    /** The state machine or its client may already have an entry that JRaft does not yet count as applied. */
     @Test
     void a_snapshot_has_what_was_applied_when_it_was_wanted() throws Exception {
         try (var cluster = TestCluster.started(root, "wanted", 1)) {
@@ -152,7 +152,7 @@ final class SnapshotTest {
                 @Override
                 public void applied(long index) {
                     var _ = group.snapshot().thenAccept(saved::complete);
-                    // When both are here, one of them has asked JRaft, which is still busy with this entry.
+                    // Once both workers arrive, one of them has called JRaft, which is still applying this entry.
                     host.resources().workers().execute(workers::arriveAndAwaitAdvance);
                     host.resources().workers().execute(workers::arriveAndAwaitAdvance);
                     workers.arriveAndAwaitAdvance();
@@ -170,7 +170,7 @@ final class SnapshotTest {
         }
     }
 
-    /** As after it was opened again in place, with its state, while it reads the log once more. */
+    /** Simulates a replica that was reopened in place with its state and is replaying the log. */
     @Test
     void there_is_no_snapshot_of_a_state_that_is_ahead_of_its_index() throws Exception {
         try (var cluster = TestCluster.started(root, "ahead", 1)) {

@@ -26,16 +26,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Some replicas of one group, each with a host, a port and a directory of its own. */
+/** Replicas of one group, each with its own host, port and directory. */
 final class TestCluster implements AutoCloseable {
-    /** Which log the tests run on; both must pass. */
+    /** The log implementation under test; the tests must pass with both. */
     static final String STORE = System.getProperty("balsa.test.log", "segments");
 
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int ELECTION_MILLIS = 500;
     private static final int CALM_MILLIS = 8_000;
 
-    /** How a proposal ended: an index, or a failure. */
+    /** The outcome of a proposal: an index or a failure. */
     record Outcome(long index, @Nullable RaftFailure failure) {}
 
     final class Member implements AutoCloseable {
@@ -79,7 +79,7 @@ final class TestCluster implements AutoCloseable {
             return group != null;
         }
 
-        /** Until its machine has the value. */
+        /** Waits until the member's state machine has the value. */
         void awaitValue(long value) {
             await().atMost(TIMEOUT).until(() -> machine.values().contains(value));
         }
@@ -89,7 +89,7 @@ final class TestCluster implements AutoCloseable {
             group().snapshot().get(30, TimeUnit.SECONDS);
         }
 
-        /** Closes, and has an empty disk from then on. */
+        /** Closes the member and wipes its disk. */
         void loseData() throws IOException {
             close();
             List<Path> files;
@@ -115,7 +115,7 @@ final class TestCluster implements AutoCloseable {
     private final String name;
     private final UnaryOperator<RaftConfig> config;
     final List<Member> members = new ArrayList<>();
-    /** Of configured addresses, for members that start from now on. */
+    /** The IDs by configured address, for members that start from now on. */
     Map<String, String> ids = Map.of();
 
     TestCluster(Path root, String name, int count, UnaryOperator<RaftConfig> config) {
@@ -133,12 +133,12 @@ final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** As {@link #started}, for tests in which no leader dies: a machine that stands still must not make them elect. */
+    /** Like {@link #started}, for tests in which no leader fails: a stalled machine must not cause an election. */
     static TestCluster calm(Path root, String name, int count) {
         return started(root, name, count).calm();
     }
 
-    /** Waits for a leader, which the members that are open now believe in for longer from then on. */
+    /** Waits for a leader, then raises the election timeout of the open members. */
     TestCluster calm() {
         await().atMost(TIMEOUT).until(() -> members.stream().allMatch(m -> m.isOpen() && m.group().node() != null));
         Member leader;
@@ -149,12 +149,12 @@ final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** Takes {@link #calm()} back: a leader is about to die. */
+    /** Reverts {@link #calm()}; call it before a leader is stopped. */
     void hasty() {
         believeLeader(ELECTION_MILLIS);
     }
 
-    /** How long a member waits for its leader, and a leader for its majority; heartbeats stay as they are. */
+    /** Sets how long a member waits for its leader, and a leader for its quorum. Heartbeats are unchanged. */
     private void believeLeader(int millis) {
         for (Member member : members) {
             Node node = member.isOpen() ? member.group().node() : null;
@@ -164,7 +164,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Gives a member that is closed another address for its next start. */
+    /** Assigns a closed member a new address for its next start. */
     void move(Member member) {
         member.port = Ports.free();
         member.address = "127.0.0.1:" + member.port;
@@ -192,7 +192,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private @Nullable Member leaderNow() {
-        // One that was replaced may not have heard of it.
+        // A deposed leader may not know yet that it was replaced.
         Member newest = null;
         long term = 0;
         for (Member member : members) {
@@ -230,7 +230,7 @@ final class TestCluster implements AutoCloseable {
         return outcome;
     }
 
-    /** Proposes until it is applied; the value may then be in the log more than once. */
+    /** Retries the proposal until it is applied; the value may then be in the log more than once. */
     void write(long value) {
         await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
@@ -238,12 +238,12 @@ final class TestCluster implements AutoCloseable {
                 .until(() -> propose(leader().group(), value).get(30, TimeUnit.SECONDS).failure() == null);
     }
 
-    /** Hands leadership over, and over again while the other is not found to have applied the log in time. */
+    /** Transfers leadership, and retries while the target has not applied the log in time. */
     static void handOver(Member from, Member to) {
         await().atMost(TIMEOUT).until(() -> from.group().transferLeadership(to.address).get(30, TimeUnit.SECONDS));
     }
 
-    /** Has the member lead, whoever is elected meanwhile. */
+    /** Transfers leadership to the member, from whichever leader is elected in the meantime. */
     void handOverTo(Member next) {
         await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
             if (!next.group().leadership().isLeader()) {
@@ -253,7 +253,7 @@ final class TestCluster implements AutoCloseable {
         });
     }
 
-    /** Has whoever leads take a member out, when no other change is under way. */
+    /** Makes the current leader remove a member once no other change is in progress. */
     void remove(Member member) {
         await().atMost(TIMEOUT).until(() -> {
             RaftGroup group = leader().group();
@@ -269,8 +269,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the leader counts the member and all have applied the whole log: then no change of members is under
-     * way, in which two majorities are needed.
+     * Waits until the leader lists the member and all members have applied the whole log. No membership change, which
+     * needs two majorities (joint consensus), is in progress then.
      */
     void awaitMember(Member member) {
         await().atMost(TIMEOUT).until(() -> {

@@ -14,14 +14,14 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an interrupt and a failed fsync leave of a file of the log. */
+/** The state of a log file after an interrupt or a failed fsync. */
 final class DiskFileTest {
     @TempDir
     Path directory = Path.of("");
 
     @Test
     void an_fsync_that_failed_is_final() throws IOException {
-        // The system takes the pages for clean after the first: from the second on it says that all is well.
+        // The kernel marks the pages clean after the first failure, so later calls report success.
         for (IOException first : List.of(
                 new IOException("Input/output error"), new ClosedByInterruptException(), new ClosedChannelException())) {
             Queue<IOException> failures = new ArrayDeque<>(List.of(first));

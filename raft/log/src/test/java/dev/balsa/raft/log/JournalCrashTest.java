@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of several logs with one journal, on disks that halt anywhere. After each crash every log has what
- * was acknowledged, whether it was synced there or in the journal, and nothing that was never written.
+ * Random histories of several logs with one journal, on disks that halt at any step. After each crash every log
+ * contains all acknowledged entries, whether synced in the log or in the journal, and none that was never written.
  */
 final class JournalCrashTest {
     private static final int HISTORIES = Integer.getInteger("balsa.crash.histories", 30);
@@ -26,7 +26,7 @@ final class JournalCrashTest {
             .withWriteBufferBytes(2 << 10)
             .withSpareSegmentsMax(1);
 
-    /** One log and what it must hold. */
+    /** One log and its expected content. */
     private static final class Store {
         final String name;
         MemoryDisk disk;
@@ -36,11 +36,11 @@ final class JournalCrashTest {
         List<TestBatch.Entry> entries = new ArrayList<>();
         /** Entries up to here survive a power failure. */
         long safe;
-        /** Entries up to here survive until the next one: after a kill everything does. */
+        /** Entries up to here last until the next power failure; after a kill that is all of them. */
         long there;
-        /** On their way when the crash came: any beginning of them may be there. */
+        /** Entries in flight at the crash; any prefix of them may have survived. */
         List<TestBatch.Entry> going = List.of();
-        /** What a cut under way leaves. */
+        /** Applies the result of a truncation in progress. */
         @Nullable Runnable cutting;
 
         Store(String name, MemoryDisk disk) {
@@ -115,7 +115,7 @@ final class JournalCrashTest {
                         operate();
                     }
                 } catch (MemoryDisk.Halted e) {
-                    // As planned.
+                    // The expected crash.
                 }
                 journalDisk = power ? journalDisk.afterPowerFailure() : journalDisk.afterKill();
                 for (Store store : stores.values()) {
@@ -131,7 +131,7 @@ final class JournalCrashTest {
             var opened = new Journal(this, 8 << 10);
             journal = opened;
             for (Store store : stores.values()) {
-                // One may stay closed for a whole life: the journal keeps what it lacks, or brings it there itself.
+                // A log may stay closed for a whole run: the journal keeps its missing entries or writes them to it.
                 if (random.nextInt(6) != 0) {
                     open(store, opened);
                 }
@@ -235,7 +235,7 @@ final class JournalCrashTest {
                 Store store = each.getKey();
                 boolean has = Objects.requireNonNull(store.part).has(each.getValue().entries().getLast().index());
                 if (has) {
-                    // Acknowledged from here on, as far as a power failure is concerned.
+                    // From here on the entries count as acknowledged, and must survive a power failure.
                     store.safe = store.next() - 1 + store.going.size();
                 }
                 store.log().sync(!has);

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The journal of two logs on a real disk. Its crashes are in {@link JournalCrashTest}. */
+/** The journal of two logs on a real disk. {@link JournalCrashTest} covers crashes. */
 final class JournalTest {
     private static final TestBatch ENTRIES = TestBatch.of(1, 20, 1, 100);
 
     @TempDir
     Path directory = Path.of("");
 
-    /** What is on the disk when the power fails after both logs were written, and the journal alone was synced. */
+    /** Returns the disk state after a power failure when both logs were written but only the journal was synced. */
     private Path afterPowerFailure() throws IOException {
         Path running = directory.resolve("running");
         Path left = directory.resolve("left");

@@ -13,14 +13,14 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory in memory that can halt at every step, run full, fail an fdatasync, and forget what was not synced as a
- * power failure would: unsynced writes survive sector by sector or not, in any order; directory changes survive up to
- * some point. Owned by one thread.
+ * An in-memory directory that can halt at any step, run out of space, fail an fdatasync, and lose unsynced data as in a
+ * power failure. Each sector of an unsynced write survives or not, in any order; directory changes survive up to some
+ * point. Owned by one thread.
  */
 final class MemoryDisk implements LogFiles {
     private static final int SECTOR_BYTES = 512;
 
-    /** The process is gone; nothing works after it. */
+    /** Signals that the simulated process has died; no operation works afterwards. */
     static final class Halted extends Error {
         private static final long serialVersionUID = 1L;
     }
@@ -33,7 +33,7 @@ final class MemoryDisk implements LogFiles {
         byte[] durable = new byte[0];
         final List<Write> unsynced = new ArrayList<>();
 
-        /** Bytes that take space; a file system that writes in place asks for none when they are written again. */
+        /** The allocated bytes. A file system that writes in place needs no more space to overwrite them. */
         final BitSet allocated = new BitSet();
 
         Inode copyAsSeen() {
@@ -67,22 +67,22 @@ final class MemoryDisk implements LogFiles {
         return steps;
     }
 
-    /** The step with that number is done in part or not at all, and is the last. */
+    /** Halts at the given step, which is performed partially or not at all. */
     void haltAt(long step) {
         haltAt = step;
     }
 
-    /** After so many more bytes a write fails for want of space. */
+    /** Makes writes fail for lack of space after this many more bytes. */
     void freeSpace(long bytes) {
         bytesLeft = bytes;
     }
 
-    /** The next fdatasync fails, and the system takes the pages for clean, as Linux does. */
+    /** Makes the next fdatasync fail and mark the pages clean, as Linux does. */
     void failNextForce() {
         failForce = true;
     }
 
-    /** What the next process finds after this one was killed: the page cache has survived. */
+    /** Returns the disk as the next process finds it after a kill: the page cache has survived. */
     MemoryDisk afterKill() {
         MemoryDisk next = new MemoryDisk(random);
         Map<Inode, Inode> copies = new HashMap<>();
@@ -97,7 +97,7 @@ final class MemoryDisk implements LogFiles {
         return next;
     }
 
-    /** What is there after the power has failed. */
+    /** Returns the disk after a power failure. */
     MemoryDisk afterPowerFailure() {
         Map<String, Inode> names = new HashMap<>(durable);
         int survive = random.nextInt(unsynced.size() + 1);
@@ -157,7 +157,7 @@ final class MemoryDisk implements LogFiles {
         return inode(name).seen.clone();
     }
 
-    /** Changes a file behind the log's back. */
+    /** Replaces a file's content, bypassing the log. */
     void replace(String name, byte[] bytes) {
         Inode inode = new Inode();
         inode.seen = bytes.clone();
@@ -297,7 +297,7 @@ final class MemoryDisk implements LogFiles {
             }
         }
 
-        /** How many of the bytes there is space for. */
+        /** Returns the number of bytes for which there is space. */
         private int allocate(int position, int count) {
             for (int i = 0; i < count; i++) {
                 if (!inode.allocated.get(position + i) && bytesLeft-- <= 0) {

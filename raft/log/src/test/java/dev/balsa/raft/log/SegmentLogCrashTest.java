@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories on a disk that halts anywhere. After each crash the log is what it was, or what it was to become;
- * nothing that was acknowledged as synced is gone, and nothing is there that was never written.
+ * Random histories on a disk that halts at any step. After each crash the log is in its state before or after the
+ * interrupted operation. No entry acknowledged as synced is lost, and none appears that was never written.
  */
 final class SegmentLogCrashTest {
     private static final int HISTORIES = Integer.getInteger("balsa.crash.histories", 120);
@@ -27,13 +27,13 @@ final class SegmentLogCrashTest {
         throw new IOException("this log has no journal");
     };
 
-    /** What the log must hold. */
+    /** The expected content of the log. */
     private record Model(long first, List<TestBatch.Entry> entries) {
         long next() {
             return first + entries.size();
         }
 
-        /** Short: contents differ in their hash. */
+        /** Abbreviates the contents to their hash. */
         @Override
         public String toString() {
             return "entries " + first + " to " + (next() - 1) + " (" + Integer.toHexString(entries.hashCode()) + ")";
@@ -56,7 +56,9 @@ final class SegmentLogCrashTest {
         }
     }
 
-    /** One history: its random choices, the log's state now and what the operation under way may have made of it. */
+    /**
+     * One history: its random choices, the log's current state, and the possible results of the operation in progress.
+     */
     private static final class History {
         final Random random;
         final SegmentLogConfig config;

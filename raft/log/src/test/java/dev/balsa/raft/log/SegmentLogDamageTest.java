@@ -12,7 +12,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Damage is told from the remains of an unfinished write, and named by file and offset. */
+/** Damage is distinguished from a torn write, and reported with its file and offset. */
 final class SegmentLogDamageTest {
     private static final SegmentLogConfig CONFIG = SegmentLogConfig.defaults()
             .withSegmentBytes(8 << 10)
@@ -53,7 +53,7 @@ final class SegmentLogDamageTest {
                 .orElseThrow();
     }
 
-    /** The entries after opening, or null if opening reported damage in that file. */
+    /** Returns the entries after opening, or null if opening reported damage in that file. */
     private @Nullable List<TestBatch.Entry> reopened(MemoryDisk disk, String damagedFile) throws IOException {
         try {
             SegmentLog log = open(disk);
@@ -167,7 +167,7 @@ final class SegmentLogDamageTest {
 
         assertThat(tornTails).containsExactly("memory/" + name + " " + sixth + " 6");
         assertThat(SegmentLogCrashTest.entries(log)).isEqualTo(entries.subList(0, 5));
-        // Records of the same size as the dead ones: were those not destroyed, they would follow.
+        // Append a record of the same size as the discarded ones, which would reappear had they not been erased.
         append(log, 100, 1);
         assertThat(open(whole.afterKill()).nextIndex()).isEqualTo(7);
     }

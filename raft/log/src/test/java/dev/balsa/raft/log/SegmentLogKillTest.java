@@ -18,7 +18,7 @@ final class SegmentLogKillTest {
     @TempDir
     Path directory = Path.of("");
 
-    /** The process that is killed: appends for ever and prints the last index after each append. */
+    /** The process that is killed. It appends forever and prints the last index after each append. */
     static final class Writer {
         private Writer() {}
 
@@ -45,7 +45,7 @@ final class SegmentLogKillTest {
         for (int round = 0; round < 2; round++) {
             Process writer = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                            // What the machine warns of is not to stand among the indexes.
+                            // Keep JVM warnings out of the stream of indexes.
                             "-Xlog:disable",
                             "-Xlog:all=warning:stderr",
                             "-cp",

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each change of more than one step, halted at each of its steps, by a kill and by a power failure, with a second
- * power failure later.
+ * Halts each multi-step change at each of its steps, by a kill and by a power failure, followed later by a second power
+ * failure.
  */
 final class SegmentLogStepTest {
     private static final SegmentLogConfig CONFIG = SegmentLogConfig.defaults()
@@ -101,8 +101,8 @@ final class SegmentLogStepTest {
     }
 
     /**
-     * Opens, appends, lets the power fail again: what was found and what was appended must be there. Returns what was
-     * found.
+     * Opens the log, appends, and simulates another power failure. The recovered and the appended entries must survive.
+     * Returns the recovered state.
      */
     private static State goOn(MemoryDisk disk) throws IOException {
         SegmentLog log = open(disk);

@@ -8,7 +8,7 @@ import java.util.Random;
 
 /** Entries for tests. */
 record TestBatch(List<Entry> entries) implements EntryBatch {
-    /** One entry; equal if the log gives back what it was given. */
+    /** One entry. It equals the entry read back if the log returns it unchanged. */
     record Entry(long index, long term, RecordType type, String payload, long mark) {
         static Entry of(LogRecord read) {
             return new Entry(
@@ -32,7 +32,7 @@ record TestBatch(List<Entry> entries) implements EntryBatch {
         return new TestBatch(entries);
     }
 
-    /** Of random sizes: mostly small, some larger than the buffer or a segment of the tests. */
+    /** Returns entries of random sizes: mostly small, some larger than the tests' write buffer or segment. */
     static TestBatch random(Random random, long first, long term) {
         List<Entry> entries = new ArrayList<>();
         int count = 1 + random.nextInt(random.nextInt(8) == 0 ? 40 : 5);

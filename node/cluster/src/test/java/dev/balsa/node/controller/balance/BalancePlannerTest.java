@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Nodes are letters, each on a machine of its own; a group is led by its first member. */
+/** Nodes are named by letters and each has its own machine. A group's first member is its leader. */
 class BalancePlannerTest {
     private static final long GIB = 1L << 30;
 
@@ -65,7 +65,7 @@ class BalancePlannerTest {
         group("abc", 0.3, GIB);
         group("abc", 0.2, 0);
         assertThat(remedy().why()).startsWith("nothing to do");
-        // The next leader would have as much.
+        // A transfer would leave the next leader with just as much load.
         loads.put(0, new Load("a", 0.69, 0));
         loads.put(1, new Load("b", 0.01, 0));
         assertThat(remedy().why()).startsWith("nothing to do");

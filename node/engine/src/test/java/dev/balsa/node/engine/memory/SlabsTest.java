@@ -111,7 +111,7 @@ class SlabsTest {
                 slabs.unseal();
                 old.forEach(slabs::free);
             }
-            // What lived beside its copies during a snapshot; not the sum of all snapshots.
+            // The overhead is that of the copies during one snapshot, not the sum over all snapshots.
             assertThat(slabs.heldBytes()).isLessThan(live * 3 / 2);
         }
     }
@@ -196,7 +196,7 @@ class SlabsTest {
         };
     }
 
-    /** Of the space alone: the heap grows and shrinks as the collector likes. */
+    /** Counts the off-heap space only, because the garbage collector resizes the heap unpredictably. */
     private static long residentBytes(Slabs slabs) throws IOException {
         long from = slabs.memory().address();
         long to = from + slabs.memory().byteSize();

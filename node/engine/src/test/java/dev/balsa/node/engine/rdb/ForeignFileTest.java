@@ -19,10 +19,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What redis-server puts up with in a file is loaded from those of others; our own files must be right. */
+/** Foreign files may have the defects that redis-server tolerates; Balsa's own files must be valid. */
 class ForeignFileTest {
     private static final byte[] EMPTY_LISTPACK = {Listpack.EMPTY_BYTES, 0, 0, 0, 0, 0, (byte) 0xff};
-    /** The id of a module's type: nine letters of 6 bits and a version. */
+    /** The ID of a module type: nine 6-bit letters and a version. */
     private static final long MODULE = 0x1234_5678_9abc_dc01L;
 
     private final List<String> repaired = new ArrayList<>();
@@ -30,7 +30,7 @@ class ForeignFileTest {
     @TempDir
     private Path directory;
 
-    /** Writes what stands between the head and the end. */
+    /** Writes the content between the header and the end marker. */
     private interface Body {
         void write(RdbOutput out) throws IOException;
     }

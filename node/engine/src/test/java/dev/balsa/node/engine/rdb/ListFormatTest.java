@@ -39,7 +39,7 @@ class ListFormatTest {
                 change(saved, random.nextLong());
             }
             singleChunk(saved);
-            // Lists that are packed by the old limit stay so, here and there.
+            // Lists in listpack encoding under the old limit keep that encoding in both keyspaces.
             EncodingLimits lower = new EncodingLimits(128, 64, 512, 128, 64, 128, 64, 5, 4096, 100, 3000);
             saved.limits(lower);
             loaded.limits(lower);
@@ -121,7 +121,9 @@ class ListFormatTest {
         }
     }
 
-    /** Restores a payload whose checksum is right; whatever comes out can be walked, and removed without a trace. */
+    /**
+     * Restores a payload with a valid checksum. Any resulting value must be traversable and removable without leaks.
+     */
     private static void restore(Keyspace keyspace, byte[] payload, int length, long bytesBefore) {
         RdbOutput out = new RdbOutput(length + 10);
         try {
@@ -178,7 +180,7 @@ class ListFormatTest {
         return all.toString();
     }
 
-    /** Leaves a large list of one chunk that, were it new, would be packed. */
+    /** Creates a single-chunk quicklist that would be a listpack if it were new. */
     private static void singleChunk(Keyspace keyspace) {
         Database db = keyspace.database(0);
         byte[] key = RdbTest.bytes("k0");
@@ -193,7 +195,7 @@ class ListFormatTest {
         assertThat(db.encoding(db.find(key, 0, key.length))).isEqualTo("quicklist");
     }
 
-    /** One change that depends on the seed and the keyspace's own content only. */
+    /** Makes one change that depends only on the seed and the keyspace's content. */
     private static void change(Keyspace keyspace, long seed) {
         Random random = new Random(seed);
         Database db = keyspace.database(0);

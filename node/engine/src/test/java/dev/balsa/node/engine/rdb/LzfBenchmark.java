@@ -20,8 +20,8 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Microseconds for a string of so many bytes, made of words as text is. Run {@link #main} with the test class path; its
- * arguments are a filter of names.
+ * Microseconds per string of the given size, made of words like natural text. Run {@link #main} with the test class
+ * path; its arguments filter the benchmarks by name.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

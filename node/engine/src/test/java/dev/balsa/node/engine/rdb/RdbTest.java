@@ -88,7 +88,7 @@ class RdbTest {
             for (int change : new int[] {0x01, 0x80, 0xff}) {
                 byte[] bad = good.clone();
                 bad[i] ^= (byte) change;
-                // Another version number is no damage as such: the checksum finds it, but versions below 5 have none.
+                // A changed version number is valid in itself: the checksum detects it, but versions below 5 have none.
                 assertRefused(bad, "byte " + i + " ^ " + change);
             }
         }
@@ -223,7 +223,7 @@ class RdbTest {
                 assertThat(Lzf.expand(packed, 0, length, back, back.length)).isTrue();
                 assertThat(back).isEqualTo(text);
                 packed[random.nextInt(length)] ^= (byte) (1 << random.nextInt(8));
-                boolean ignored = Lzf.expand(packed, 0, length, back, back.length); // must end without an exception
+                boolean ignored = Lzf.expand(packed, 0, length, back, back.length); // must not throw
             }
         }
         assertThat(smaller).isGreaterThan(500);
@@ -315,7 +315,7 @@ class RdbTest {
 
     private Path write(byte[] bytes) throws IOException {
         Path file = directory.resolve("file.rdb");
-        // ext4 flushes a file that is truncated and rewritten, which thousands of cases cannot afford.
+        // ext4 flushes a file that is truncated and rewritten, which is too slow for thousands of cases.
         Files.deleteIfExists(file);
         return Files.write(file, bytes);
     }

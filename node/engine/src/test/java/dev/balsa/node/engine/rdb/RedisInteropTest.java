@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files go from redis-server to us and back. */
+/** Exchanges files between redis-server and Balsa in both directions. */
 @Integration
 class RedisInteropTest {
     private static final long NOW = 1_700_000_000_000L;
@@ -158,7 +158,7 @@ class RedisInteropTest {
         return redis;
     }
 
-    /** One command, one reply as text. */
+    /** A client that returns each reply as text. */
     private record Redis(RawClient client) implements AutoCloseable {
         String call(String... words) throws IOException {
             client.send(words);

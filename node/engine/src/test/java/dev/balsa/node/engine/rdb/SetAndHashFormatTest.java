@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** All forms of sets and hashes, old and new, whole and damaged. */
+/** All current and legacy formats of sets and hashes, intact and damaged. */
 class SetAndHashFormatTest {
     private static final byte[] KEY = {'k'};
     private static final long NOW = 1_000;
@@ -37,7 +37,7 @@ class SetAndHashFormatTest {
 
     @Test
     void forms_of_other_versions_are_read() {
-        // What redis-server 7.2 dumps for a set of "a", "b" and 1, without its footer.
+        // The redis-server 7.2 dump of a set of "a", "b" and 1, without its footer.
         assertThat(restored("14" + "0f" + "0f000000" + "0300" + "816102" + "816202" + "0101" + "ff"))
                 .isEqualTo("set listpack [1, a, b]");
         // A zipmap of Redis 2.4: a=1, and b=22 with two spare bytes.
@@ -46,12 +46,12 @@ class SetAndHashFormatTest {
         // A ziplist of Redis 6: a=1.
         assertThat(restored("0d" + "10" + "10000000" + "0d000000" + "0200" + "00" + "01" + "61" + "03" + "f2" + "ff"))
                 .isEqualTo("hash listpack [a=1]");
-        // Fields with deadlines as Redis 7.4 dumps them: as a listpack, and as a table.
+        // Fields with TTLs as Redis 7.4 dumps them: as a listpack and as a hash table.
         assertThat(restored("19" + "8813000000000000" + "17" + "17000000" + "0600" + "816102" + "0101" + "f1881303"
                 + "816202" + "0201" + "0001" + "ff")).isEqualTo("hash listpackex [a=1@5000, b=2@0]");
         assertThat(restored("18" + "8813000000000000" + "02" + "00" + "0162" + "c002" + "01" + "0161" + "c001"))
                 .isEqualTo("hash hashtable [a=1@5000, b=2@0]");
-        // The same two as release candidates of 7.4 had them: without the first deadline.
+        // The same two in the format of the 7.4 release candidates, which lacks the earliest expiry time.
         assertThat(restored("17" + "17" + "17000000" + "0600" + "816102" + "0101" + "f1881303"
                 + "816202" + "0201" + "0001" + "ff")).isEqualTo("hash listpackex [a=1@5000, b=2@0]");
         assertThat(restored("16" + "02" + "00" + "0162" + "c002" + "5388" + "0161" + "c001"))
@@ -110,7 +110,7 @@ class SetAndHashFormatTest {
         while (keyspace.reclaim(1_000)) {}
     }
 
-    /** A payload of each form that we write. */
+    /** Returns a payload of each format that Balsa writes. */
     private List<byte[]> payloads() {
         List<byte[]> payloads = new ArrayList<>();
         Random random = new Random(1);
@@ -173,7 +173,7 @@ class SetAndHashFormatTest {
         return DumpPayload.restore(payload, 0, payload.length, db, KEY, 0);
     }
 
-    /** With the footer that belongs to it. */
+    /** Appends a valid footer. */
     private static byte[] whole(byte[] body) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(body);

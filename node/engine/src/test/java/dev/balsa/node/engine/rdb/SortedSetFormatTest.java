@@ -161,7 +161,7 @@ class SortedSetFormatTest {
         assertThat(restore("k3", payload(falling))).isEqualTo(DumpPayload.Restored.DONE);
     }
 
-    /** A payload of a value: version and checksum are right. */
+    /** Returns a payload for the value, with a valid version and checksum. */
     private static byte[] payload(byte[] value) {
         byte[] payload = Arrays.copyOf(value, value.length + 10);
         payload[value.length] = RdbFormat.VERSION;
@@ -238,7 +238,7 @@ class SortedSetFormatTest {
     private void checkOrder(String key) {
         byte[] name = RdbTest.bytes(key);
         if (database.type(database.find(name, 0, name.length)) != ValueType.ZSET) {
-            // The bit that changed was one of the type, and the bytes made sense as another.
+            // The flipped bit was in the type byte, and the payload is valid as another type.
             return;
         }
         open(key);

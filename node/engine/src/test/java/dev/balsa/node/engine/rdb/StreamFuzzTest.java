@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Damaged payloads of streams, under a checksum that is right. */
+/** Damaged stream payloads with a valid checksum. */
 class StreamFuzzTest {
     private static final byte[] KEY = RdbTest.bytes("s");
     private static final byte[] TO = RdbTest.bytes("t");
@@ -53,7 +53,9 @@ class StreamFuzzTest {
         }
     }
 
-    /** Whether it was taken; a stream that was taken is read from end to end, one that was not has left nothing. */
+    /**
+     * Returns whether the payload was accepted. An accepted stream is read in full; a rejected one must leave no trace.
+     */
     private static boolean restore(Keyspace keyspace, byte[] payload, DataDigest before) {
         Database database = keyspace.database(0);
         long heap = keyspace.space().heapBytes();

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Random changes of a large sorted set and of a model; the tree alone where its shape matters. */
+/**
+ * Compares a large sorted set with a model under random changes, and tests the tree directly where its shape matters.
+ */
 class CountedTreeTest {
     private final Slabs slabs = new Slabs(1L << 30, true);
     private final List<Integer> later = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Names are compared eight bytes at a time; the order has to be that of single bytes, unsigned. */
+/** Names are compared eight bytes at a time; the result must equal an unsigned bytewise comparison. */
 class ElementsTest {
     private static final byte[] ALPHABET = {0, 'a', 'a', 'a', 0x7f, (byte) 0x80, (byte) 0xff};
 

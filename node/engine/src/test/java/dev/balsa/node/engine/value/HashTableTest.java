@@ -109,7 +109,8 @@ class HashTableTest {
         for (int i = 0; i < draws; i++) {
             picked[Integer.parseInt(name(table, table.random(random.nextLong())).substring(1))]++;
         }
-        // Chi-square with 2,999 degrees of freedom: mean 2,999, deviation 77; six of them are beyond any doubt.
+        // Chi-square with 2,999 degrees of freedom: mean 2,999, standard deviation 77. The bound is six standard
+        // deviations.
         double chi = Arrays.stream(picked).mapToDouble(n -> (n - 200.0) * (n - 200.0) / 200.0).sum();
         assertThat(chi).isLessThan(3_000 + 6 * 78);
     }

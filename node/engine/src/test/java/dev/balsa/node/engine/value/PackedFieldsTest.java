@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Entries of a packed hash are those of the listpack of the same values, but for their lengths backwards. */
+/** PackedFields entries equal the listpack entries of the same values, except that they omit the backward lengths. */
 class PackedFieldsTest {
     private static final long FROM = 8;
     private static final long SEED = Seed.of(PackedFieldsTest.class);
@@ -47,7 +47,7 @@ class PackedFieldsTest {
         }
     }
 
-    /** Inserts a value, or takes one out. */
+    /** Inserts or removes a value. */
     private long change(Random random, List<String> model, long end) {
         int index = random.nextInt(model.size() + 1);
         long p = fields.next(FROM, index);

@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A list in chunks against java.util.ArrayList. -Dbalsa.seed=... replays a run. */
+/** Compares a quicklist with java.util.ArrayList. -Dbalsa.seed=... replays a run. */
 class QuickListTest {
     private static final long SEED = Seed.of(QuickListTest.class);
     private static final int[] LIMITS = {-1, -2, 1, 2, 3, 16, 128};
@@ -24,7 +24,7 @@ class QuickListTest {
     private QuickList list = new QuickList(space);
     private List<String> model = new ArrayList<>();
 
-    // What an open view shows, and the list it reads.
+    // The list that an open view reads, and its expected content.
     private QuickList seen = list;
     private List<String> seenModel = List.of();
     private boolean viewOpen;
@@ -228,7 +228,7 @@ class QuickListTest {
         return texts;
     }
 
-    /** As a view's reader sees it. */
+    /** Returns the contents as the reader of a view sees them. */
     private List<String> contents(QuickList of) {
         List<String> texts = new ArrayList<>();
         of.forEachChunk((memory, at, bytes) -> {

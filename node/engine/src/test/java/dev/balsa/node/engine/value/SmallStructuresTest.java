@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Structures that collections of the JDK are models of. -Dbalsa.seed=... replays a run. */
+/** Compares small structures with JDK collections as models. -Dbalsa.seed=... replays a run. */
 class SmallStructuresTest {
     private final long seed = Seed.of(SmallStructuresTest.class);
     private final Random random = new Random(seed);
@@ -70,7 +70,7 @@ class SmallStructuresTest {
         RefSet set = new RefSet();
         TreeSet<Integer> model = new TreeSet<>();
         for (int step = 0; step < 100_000; step++) {
-            // Near each other, so that they collide.
+            // Keep the values close together, so that they collide.
             int ref = 1 + random.nextInt(1 + step / 50) * (random.nextBoolean() ? 1 : 1 << 20);
             assertThat(set.contains(ref)).isEqualTo(model.contains(ref));
             if (random.nextInt(5) < 2) {

@@ -26,10 +26,11 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Nanoseconds per operation of the structures behind collections: large ones of {@code elements} members of 16 bytes
- * (SlotTable and Elements by way of HashTable, ChunkTree of QuickList, StreamNodes of Stream), packed ones of 64.
+ * Nanoseconds per operation of the structures behind collections. Large ones have {@code elements} members of 16 bytes
+ * (SlotTable and Elements through HashTable, ChunkTree through QuickList, StreamNodes through Stream); compact ones
+ * have 64 members.
  *
- * <p>Run {@link #main} with the test class path; its arguments are a filter of names.
+ * <p>Run {@link #main} with the test class path; its arguments filter the benchmarks by name.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -81,7 +82,7 @@ public class StructuresBenchmark {
         for (int i = 0; i < elements; i++) {
             names[i] = String.format(Locale.ROOT, "member:%09d", i).getBytes(US_ASCII);
             boolean _ = set.add(names[i], 0, names[i].length);
-            // An insertion is where the last search ended.
+            // An insertion goes where the last search ended.
             int _ = sorted.find(names[i], 0, names[i].length);
             sorted.insert(names[i], 0, names[i].length, random.nextInt(elements));
             list.push(false, names[i], 0, names[i].length, LIST_LIMIT);
@@ -162,7 +163,7 @@ public class StructuresBenchmark {
         long _ = stream.trim(new Stream.Trim(elements, new StreamId(0, 0), true, Long.MAX_VALUE));
     }
 
-    /** The ten entries from one on. */
+    /** Reads ten consecutive entries from a random position. */
     @Benchmark
     public long streamRange() {
         long from = added - elements + 1 + random.nextInt(elements - 10);
@@ -243,7 +244,7 @@ public class StructuresBenchmark {
         return HyperLogLog.count(registers);
     }
 
-    /** One field of a byte, with that name's 16 bytes as its value. */
+    /** A single one-byte field whose value is the name's 16 bytes. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Pair(byte[] name) implements StreamFields {
         @Override

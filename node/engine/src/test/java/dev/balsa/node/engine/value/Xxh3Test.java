@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Against what the published library, version 0.8.1, says. */
+/** Compares with the output of the reference library, version 0.8.1. */
 class Xxh3Test {
-    /** Length of the pseudorandom bytes of the library's own sanity check, and their hash. */
+    /** Maps a length of the pseudorandom input from the library's own sanity check to its hash. */
     private static final Map<Integer, String> VECTORS = Map.ofEntries(
             Map.entry(0, "2d06800538d394c2"),
             Map.entry(1, "c44bdff4074eecdb"),

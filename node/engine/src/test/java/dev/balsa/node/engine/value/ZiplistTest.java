@@ -82,7 +82,7 @@ class ZiplistTest {
         return texts;
     }
 
-    /** As redis-server 6 writes it. */
+    /** Encodes the elements as redis-server 6 does. */
     static byte[] ziplist(List<String> elements) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         int before = 0;

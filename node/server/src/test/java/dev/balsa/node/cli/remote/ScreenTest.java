@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What {@code balsa top} and {@code balsa status --watch} show, and where. */
+/** The content and layout of {@code balsa top} and {@code balsa status --watch}. */
 class ScreenTest {
     private static final int COLUMNS = 80;
 

@@ -23,9 +23,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The segment log beside JRaft's RocksDB storage: appends with fsync, alternating in rounds so that both meet the
- * same machine. Prints a table in Markdown. CPU is that of the appending thread, then that of the whole process
- * meanwhile (RocksDB compacts in threads of its own); switches are the process's, from {@code /proc/self}.
+ * Compares the segment log with JRaft's RocksDB storage on appends with fsync, in alternating rounds so that both see
+ * the same machine load. Prints a Markdown table. The CPU columns are for the appending thread and for the whole
+ * process (RocksDB compacts in its own threads); context switches are those of the process, from {@code /proc/self}.
  *
  * <p>Run {@code main} with a directory on the disk to measure.
  */
@@ -89,7 +89,7 @@ public final class LogStorageBenchmark {
         }
     }
 
-    /** What one storage needed over all rounds. */
+    /** The totals of one storage over all rounds. */
     private static final class Stats {
         private final String name;
         private final List<Long> nanos = new ArrayList<>();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What JRaft expects of a log, asked of this one. */
+/** Checks the segment log against JRaft's LogStorage contract. */
 final class SegmentLogStorageTest {
     private static final SegmentLogConfig CONFIG = SegmentLogConfig.defaults().withSegmentBytes(64 << 10);
 

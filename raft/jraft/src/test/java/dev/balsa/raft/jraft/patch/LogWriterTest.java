@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A disk whose time is what the test says, and JRaft's thread, which comes when the test has it come. */
+/** The test controls both the disk's latency and the scheduling of JRaft's thread. */
 class LogWriterTest {
     private final RingBuffer<AtomicReference<Object>> ring = RingBuffer.createMultiProducer(AtomicReference::new, 64);
     private final List<Long> written = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A peer that reads nothing, as one that is stopped by a signal: its loop is held in a processor. */
+/** A peer that reads nothing, as if stopped by a signal: its event loop is blocked in a processor. */
 @Timeout(60)
 class BackpressureTest {
     private static final int OUTGOING_MAX = 2 << 20;
@@ -45,7 +45,7 @@ class BackpressureTest {
             CountDownLatch release = hold(pair);
             List<CompletableFuture<Object>> accepted = new ArrayList<>();
             int refusals = 0;
-            // The kernel may take some more at any time, and then there is room again.
+            // The kernel may accept more data at any time, which frees buffer space again.
             for (int i = 0; i < 2_000 || pair.client.checkConnection(pair.endpoint, true); i++) {
                 CompletableFuture<Object> reply = pair.send(RpcPair.append(i, FRAME), 30_000);
                 if (refused(reply)) {
@@ -54,8 +54,7 @@ class BackpressureTest {
                     accepted.add(reply);
                 }
             }
-            // The kernel's socket buffers take some megabytes besides; everything else stays below the limit and one
-            // frame.
+            // The kernel's socket buffers hold a few more megabytes; the rest stays below the limit plus one frame.
             long acceptedBytes = (long) accepted.size() * FRAME;
             assertThat(refusals).isGreaterThan(1_000);
             assertThat(acceptedBytes).isLessThan(OUTGOING_MAX * 2L + FRAME + (16 << 20));
@@ -121,7 +120,7 @@ class BackpressureTest {
         try (RpcPair pair = new RpcPair(CONFIG)) {
             CountDownLatch release = hold(pair);
             int accepted = 0;
-            // On a slow machine the first of them time out before the last are sent.
+            // On a slow machine the first requests time out before the last are sent.
             while (!refused(pair.send(RpcPair.append(accepted, 1), 300))) {
                 accepted++;
             }

@@ -39,7 +39,7 @@ class HostilePeerTest {
 
     @AfterEach
     void close() throws Exception {
-        // Whatever a stranger did, peers go on.
+        // Legitimate peers keep working, whatever the hostile one did.
         await().ignoreExceptions().untilAsserted(() -> assertThat(
                 pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1)));
         pair.close();
@@ -110,7 +110,7 @@ class HostilePeerTest {
             try (RawPeer raw = new RawPeer(port)) {
                 if (round % 2 == 0) {
                     raw.handshake("test", "secret");
-                    // Random lengths are too great nearly always; this one is not.
+                    // A random length is nearly always too large, so set a valid one.
                     ByteBuffer.wrap(garbage).putInt(garbage.length - 4);
                     garbage[4] = (byte) (20 + random.nextInt(100));
                 }
@@ -278,7 +278,7 @@ class HostilePeerTest {
                     out.write(RawPeer.frame(9, 0, 0, new byte[32]));
                     var _ = socket.getInputStream().readAllBytes();
                 } catch (IOException e) {
-                    // the client has hung up, as it should
+                    // the client has disconnected, as it should
                 }
             });
             Endpoint endpoint = new Endpoint("127.0.0.1", impostor.getLocalPort());
@@ -341,7 +341,7 @@ class HostilePeerTest {
             }
             to.close();
         } catch (IOException e) {
-            // one end has gone
+            // one end has closed
         }
     }
 }

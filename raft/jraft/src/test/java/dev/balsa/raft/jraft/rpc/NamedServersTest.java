@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.testkit.Ports;
 import org.junit.jupiter.api.Test;
 
-/** Members that are known by names of hosts: whoever answers there must be the one that was meant. */
+/** Members addressed by host name: the server that responds must be the intended member. */
 final class NamedServersTest {
     private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -29,13 +29,13 @@ final class NamedServersTest {
             server.registerProcessor(RpcPair.processor(AppendEntriesRequest.class,
                     (context, request) -> context.sendResponse(RpcPair.reply(request.getPrevLogIndex()))));
             server.init(null);
-            // By its name, also for those who do not care.
+            // The server is reachable by its name, and by clients that do not check names.
             assertThat(ask(other.client(), new Endpoint("localhost", port))).isEqualTo(RpcPair.reply(7));
             assertThat(ask(unnamed.client(), new Endpoint("127.0.0.1", port))).isEqualTo(RpcPair.reply(7));
             assertThat(named.hasMetItself()).isFalse();
             assertThat(ask(named.client(), new Endpoint("localhost", port))).isEqualTo(RpcPair.reply(7));
             assertThat(named.hasMetItself()).isTrue();
-            // The same host by another name, as if that still pointed to it.
+            // The same host under another name, as if a stale record still pointed to it.
             assertThatThrownBy(() -> ask(other.client(), new Endpoint("127.0.0.1", port)))
                     .hasMessageContaining("lost");
         }

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 
-/** Certificates of files that do not change. */
+/** Certificates from files that do not change. */
 record PemTls(SslContext server, SslContext client) implements RaftTls {
     static PemTls of(Path certificate, Path key, Path authority) throws SSLException {
         return new PemTls(

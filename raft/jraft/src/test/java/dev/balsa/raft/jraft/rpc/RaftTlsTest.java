@@ -39,7 +39,7 @@ class RaftTlsTest {
         authority("other-ca");
         node1 = certificate("node1", "ca", "ca");
         node2 = certificate("node2", "ca", "ca");
-        // Signed by another authority, but trusting ours: it would talk to us, we must not talk to it.
+        // Signed by another CA but trusting the cluster's: it would accept the node, and the node must reject it.
         stranger = certificate("stranger", "other-ca", "ca");
     }
 

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A client that speaks the wire by hand, as the protocol is documented, and can therefore speak it wrongly. */
+/** A client that implements the documented wire protocol directly, and can therefore violate it. */
 final class RawPeer implements AutoCloseable {
     private static final byte[] CLIENT_NONCE = new byte[16];
 
@@ -74,7 +74,7 @@ final class RawPeer implements AutoCloseable {
         return new Frame(kind, callId, type, ByteString.copyFrom(bytes, 11, bytes.length - 11 - checksum));
     }
 
-    /** @return whether the other side closes, having sent nothing */
+    /** Returns whether the peer closes the connection without sending anything. */
     boolean isClosed() throws IOException {
         try {
             return in.read() < 0;
@@ -94,7 +94,7 @@ final class RawPeer implements AutoCloseable {
                 .array());
     }
 
-    /** Introduces itself as one should. */
+    /** Performs a valid handshake. */
     void handshake(String cluster, String secret) throws IOException {
         send(hello(0x424C5352, 2, cluster));
         Frame challenge = read();

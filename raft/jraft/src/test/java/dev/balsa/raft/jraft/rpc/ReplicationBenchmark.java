@@ -31,8 +31,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Three JRaft nodes in one process on Bolt or on this transport: what an entry of 64 bytes costs in all, from {@code
- * apply} on the leader to its closure. Arguments: {@code bolt} or {@code ours}, directory for the logs.
+ * Three JRaft nodes in one process, on Bolt or on this transport. Measures the total cost of a 64-byte entry, from
+ * {@code apply} on the leader to its closure. Arguments: {@code bolt} or {@code ours}, and a directory for the logs.
  */
 public final class ReplicationBenchmark {
     private static final int[] OUTSTANDING = {1, 16, 256};
@@ -42,7 +42,7 @@ public final class ReplicationBenchmark {
 
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 2 && arguments[0].equals("bolt")) {
-            // JRaft takes the factory of the highest priority that its loader can see: one that cannot see ours.
+            // JRaft uses the highest-priority factory that its class loader sees, so use a loader that hides Balsa's.
             new WithoutOurs()
                     .loadClass(ReplicationBenchmark.class.getName())
                     .getMethod("main", String[].class)

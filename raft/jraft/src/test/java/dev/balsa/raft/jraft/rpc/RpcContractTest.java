@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class RpcContractTest {
-    /** A machine that stands still for some seconds loses no connection. */
+    /** Long timeouts, so that a stall of several seconds closes no connection. */
     private static final RpcConfig CONFIG =
             RpcConfig.defaults("test").withTimes(new RpcTimes(20_000, 25, 500, 20_000));
 
@@ -232,7 +232,7 @@ class RpcContractTest {
     void connect_to_a_peer_that_never_answers_does_not_wait() throws Exception {
         List<SocketChannel> waiting = new ArrayList<>();
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            // Nobody accepts there: when a few connections wait, the system answers no more.
+            // The socket never accepts: once its backlog is full, the kernel stops responding.
             for (int i = 0; i < 4; i++) {
                 SocketChannel channel = SocketChannel.open();
                 waiting.add(channel);
@@ -240,7 +240,7 @@ class RpcContractTest {
                 channel.connect(silent.getLocalSocketAddress());
             }
             Endpoint nowhere = new Endpoint("127.0.0.1", silent.getLocalPort());
-            // Whoever waits for the attempt hears, after long, that it has failed.
+            // A caller that waits for the attempt learns of its failure only after the timeout.
             assertThat(pair.client.checkConnection(nowhere, true)).isTrue();
             assertThat(ping(nowhere).getErrorCode()).isZero();
             assertThat(pair.client.checkConnection(nowhere)).isFalse();
@@ -351,7 +351,7 @@ class RpcContractTest {
         pair.client.closeConnection(pair.endpoint);
         assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(remote.get() + " value");
         assertThat(remote.get()).startsWith("127.0.0.1:");
-        // The next request makes a new connection, as soon as the client has noticed, too, that it closed the old one.
+        // The next request reconnects once the client has also noticed that the old connection is closed.
         await().ignoreExceptions()
                 .until(() -> pair.send(RpcPair.append(1, 1), 20_000).get(30, TimeUnit.SECONDS) != null);
         assertThat(pair.clientRpc.stats().connectionsMade()).isEqualTo(2);

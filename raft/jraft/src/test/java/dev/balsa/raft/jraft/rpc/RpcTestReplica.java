@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
-/** One JRaft node on the transport under test; its state is the count and the checksum of what it has applied. */
+/** One JRaft node on the transport under test. Its state is the count and checksum of the applied entries. */
 final class RpcTestReplica {
     private static final String GROUP = "group";
     private static final int ELECTION_MILLIS = 700;
@@ -46,7 +46,7 @@ final class RpcTestReplica {
         server.init(null);
         NodeOptions options = rpc.nodeOptions();
         options.setFsm(counter);
-        // JRaft's own log would set RocksDB's options for the whole process, and later tests could not set ours.
+        // JRaft's own log would set RocksDB's options process-wide, and later tests could not set Balsa's.
         options.setServiceFactory(new DefaultJRaftServiceFactory() {
             @Override
             public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
@@ -78,19 +78,21 @@ final class RpcTestReplica {
         return done;
     }
 
-    /** Takes a snapshot and cuts the log behind it. */
+    /** Takes a snapshot and compacts the log. */
     Status snapshot() {
         CompletableFuture<Status> done = new CompletableFuture<>();
         node.snapshot(done::complete);
         return done.join();
     }
 
-    /** Does not elect, or give up leading, for as long as a machine may stand still. Heartbeats stay as they are. */
+    /**
+     * Raises the election timeout, so that a stalled machine causes no election or step-down. Heartbeats are unchanged.
+     */
     void believeLeaderLong() {
         node.getOptions().setElectionTimeoutMs(CALM_MILLIS);
     }
 
-    /** Takes {@link #believeLeaderLong} back. */
+    /** Reverts {@link #believeLeaderLong}. */
     void believeLeaderBriefly() {
         node.getOptions().setElectionTimeoutMs(ELECTION_MILLIS);
     }
@@ -133,7 +135,7 @@ final class RpcTestReplica {
 
         @Override
         public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-            // Large enough that it travels in several pieces.
+            // Large enough to be transferred in several chunks.
             ByteBuffer state = ByteBuffer.allocate(1 << 20).putLong(entries.get()).putLong(checksum.get());
             try {
                 Files.write(Path.of(writer.getPath(), "state"), state.array());

@@ -16,7 +16,10 @@ class SpareFollowersTest {
     private final SpareFollowers spares = new SpareFollowers();
     private long now = NEVER;
 
-    /** An entry that one follower commits, and the other answers later; returns how long it might wait for that one. */
+    /**
+     * Simulates an entry that the first follower commits and the second acknowledges later. Returns how long the entry
+     * may be delayed for the second.
+     */
     private long entry(String first, String second) {
         now += TRIP;
         assertThat(spares.gatherNanos(first, now)).isZero();

@@ -82,7 +82,7 @@ class ThreeReplicasTest {
         awaitApplied(2_000);
         assertThat(leader.snapshot().isOk()).isTrue();
         propose(leader, 10, 64);
-        // JRaft keeps the log back to the snapshot before the last one.
+        // JRaft retains the log back to the second-to-last snapshot.
         assertThat(leader.snapshot().isOk()).isTrue();
 
         PeerId added = new PeerId("127.0.0.1", Ports.free());
@@ -94,7 +94,7 @@ class ThreeReplicasTest {
         awaitApplied(2_020);
     }
 
-    /** Who leads, and is believed to from now on even if the machine stands still for a while. */
+    /** Returns the leader, and raises the election timeout so that it survives a stall of the machine. */
     private RpcTestReplica leader() {
         RpcTestReplica leader = await().atMost(Duration.ofSeconds(20))
                 .until(() -> replicas.stream().filter(RpcTestReplica::leads).findFirst(), java.util.Optional::isPresent)

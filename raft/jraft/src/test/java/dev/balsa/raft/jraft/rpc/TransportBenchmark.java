@@ -30,12 +30,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bolt and this transport side by side: round trips of an AppendEntries between a client and a server in one process,
- * with a number of requests always in flight. The handler does nothing, so that what is measured is the transport.
+ * Compares Bolt with this transport on AppendEntries round trips between a client and a server in one process, with a
+ * fixed number of requests in flight. The handler does nothing, so only the transport is measured.
  *
- * <p>Bolt runs as JRaft uses it: requests on a single-threaded executor (JRaft's is one for each pair of peers),
- * callbacks on another (JRaft's Append-Entries-Thread-Send). Prints a table; both transports alternate, the best of
- * three rounds counts.
+ * <p>Bolt runs as JRaft uses it: requests on a single-threaded executor (JRaft has one per pair of peers), callbacks on
+ * another (JRaft's Append-Entries-Thread-Send). Prints a table; the transports alternate, and the best of three rounds
+ * is reported.
  */
 final class TransportBenchmark {
     private static final int ROUNDS = 3;
@@ -61,7 +61,7 @@ final class TransportBenchmark {
     private record Result(double perSecond, double cpuMicros, double switches) {}
 
     public static void main(String[] arguments) throws Exception {
-        // Its default of 512 KiB refuses requests where ours does not.
+        // Bolt's default of 512 KiB rejects requests that this transport accepts.
         System.setProperty("bolt.channel_write_buf_low_water_mark", String.valueOf(8 << 20));
         System.setProperty("bolt.channel_write_buf_high_water_mark", String.valueOf(16 << 20));
         System.out.println("| transport | in flight | payload | round trips/s | CPU µs each | switches each |");
@@ -214,7 +214,7 @@ final class TransportBenchmark {
         };
     }
 
-    /** What our pair's server does, where JRaft would do it on Bolt. */
+    /** The same echo as in RpcPair's server, run where JRaft would run it on Bolt. */
     private record BoltEcho(Executor executor) implements com.alipay.sofa.jraft.rpc.RpcProcessor<AppendEntriesRequest> {
         @Override
         public void handleRequest(com.alipay.sofa.jraft.rpc.RpcContext context, AppendEntriesRequest request) {
@@ -228,7 +228,7 @@ final class TransportBenchmark {
 
         @Override
         public ExecutorSelector executorSelector() {
-            // As JRaft: the header is parsed on the loop, the body on the executor.
+            // As in JRaft: the header is parsed on the event loop, the body on the executor.
             return (type, header) -> executor;
         }
     }
@@ -239,7 +239,7 @@ final class TransportBenchmark {
         }
     }
 
-    /** Voluntary and other context switches of all threads of this process. */
+    /** Voluntary and involuntary context switches of all threads of this process. */
     static long switches() throws IOException {
         long sum = 0;
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {

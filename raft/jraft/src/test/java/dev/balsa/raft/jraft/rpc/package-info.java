@@ -1,4 +1,4 @@
-/** The transport's contract, its hostile peers, and JRaft itself on top of it. */
+/** Tests of the transport's contract, of hostile peers, and of JRaft on top of the transport. */
 @NullMarked
 package dev.balsa.raft.jraft.rpc;
 
