@@ -44,7 +44,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
-/** All commands that there are, family by family. */
+/** The table of all commands, assembled from the tables of the command families. */
 public final class Commands {
     public static final CommandTable TABLE = new CommandTable(List.of(
             StringCommands.TABLE,
@@ -86,7 +86,7 @@ public final class Commands {
 
     private Commands() {}
 
-    /** An execution whose scripts reach nothing but the keyspace. */
+    /** Returns a call whose scripts have access only to the keyspace. */
     public static Call call(ReplicaState state, Args args, RespWriter reply) {
         return new Call(state, args, reply, new Scripting(TABLE, Scripting.Surroundings.NONE));
     }

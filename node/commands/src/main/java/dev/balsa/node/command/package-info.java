@@ -1,4 +1,4 @@
-/** Redis' commands: one row and one method each, in packages by what they serve. */
+/** The Redis commands, each with one table row and one method, in packages by data type or purpose. */
 @NullMarked
 package dev.balsa.node.command;
 

@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command too long for one entry of the log, as far as it has come. Its bytes arrive in parts, each in an entry of
- * its own between the entries of everybody else, and it runs where its last, short entry stands. At most one is under
- * way.
+ * The part received so far of a command that is too long for one log entry. Its bytes arrive in parts, each in its own
+ * entry and interleaved with other entries. The command runs at the position of its final, short entry. At most one
+ * such command is in progress.
  *
- * <p>Part of the replicated state. What a leader has begun and not finished ends with its term. Owned by the engine's
+ * <p>Part of the replicated state. An unfinished command is discarded when its leader's term ends. Owned by the engine
  * thread.
  */
 public final class LongCommand {
@@ -22,13 +22,13 @@ public final class LongCommand {
     private final Slabs slabs;
     private Bytes bytes = new Bytes(NOTHING, 0, 0);
     private int arrived;
-    /** Of the newest one; 0: there never was any. */
+    /** The ID of the newest long command; 0 if there has never been one. */
     private long id;
     private long term;
     private long entryTerm;
     private @Nullable Bytes offered;
     private long offeredId;
-    /** Whether the bytes were lent, and so are all there. */
+    /** True if the bytes are shared with the leader's request, and are therefore already complete. */
     private boolean shared;
     private boolean prepared;
 
@@ -37,42 +37,42 @@ public final class LongCommand {
     }
 
     /** The text of a whole command: {@code array[start, start + length)}. */
-    @SuppressWarnings("ArrayRecordComponent") // a place in it, never compared
+    @SuppressWarnings("ArrayRecordComponent") // a slice of the array, never compared
     public record Bytes(byte[] array, int start, int length) {}
 
-    /** Whether there has ever been one: then everybody who has this log understands them. */
+    /** Returns whether there has ever been a long command, which implies that all members support them. */
     public boolean everUsed() {
         return id != 0;
     }
 
-    /** Whether none is under way. */
+    /** Returns whether no long command is in progress. */
     public boolean isEmpty() {
         return bytes.length == 0;
     }
 
     /**
-     * On the leader: these are the bytes that {@code ofId} will have, so that they are not kept twice. Nobody changes
-     * them any more. Null: they are not sent after all.
+     * Called on the leader to share the bytes of command {@code ofId}, so that they are not stored twice. The bytes
+     * must not be modified afterwards. Null withdraws them if the command is not proposed after all.
      */
     public void share(long ofId, @Nullable Bytes whole) {
         offeredId = ofId;
         offered = whole;
     }
 
-    /** An entry of this term is about to be applied. */
+    /** Called before an entry of this term is applied. */
     public void beginEntry(long newTerm) {
         entryTerm = newTerm;
         if (newTerm != term && !isEmpty()) {
             drop();
         }
         if (prepared && isEmpty()) {
-            // It has run, or never will.
+            // The command has run or has been discarded.
             prepared = false;
             slabs.forgetPrepared();
         }
     }
 
-    /** A command of {@code total} bytes begins; its parts follow. */
+    /** Starts a command of {@code total} bytes, whose parts follow. */
     public void begin(long newId, int total) {
         Bytes own = offered;
         drop();
@@ -84,16 +84,14 @@ public final class LongCommand {
         slabs.forgetPrepared();
     }
 
-    /**
-     * The part of a command that begins at {@code offset} in it. One whose beginning belongs to another term is left
-     * out.
-     */
+    /** Adds the part at {@code offset} of a command. The part is ignored if the command started in another term. */
     public void add(long ofId, int offset, byte[] from, int at, int length) {
         if (isEmpty() || ofId != id || offset != arrived) {
             return;
         }
         if (length > bytes.length - arrived) {
-            throw new IllegalStateException("a command of " + bytes.length + " bytes got " + (arrived + length));
+            throw new IllegalStateException(
+                    "received " + (arrived + length) + " bytes for a command of " + bytes.length);
         }
         if (!shared) {
             System.arraycopy(from, at, bytes.array, bytes.start + arrived, length);
@@ -104,7 +102,9 @@ public final class LongCommand {
         slabs.prepare(bytes.length, length);
     }
 
-    /** The whole command, which is over here; null if it is not there, because the leader changed in between. */
+    /**
+     * Removes and returns the complete command. Returns null if it is missing because the leader changed in between.
+     */
     public @Nullable Bytes take(long ofId) {
         if (isEmpty() || ofId != id || arrived < bytes.length) {
             return null;

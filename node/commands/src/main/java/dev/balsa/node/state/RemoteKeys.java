@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of other groups that are here while one command runs, and which keys that command has changed, its own and
- * those. Owned by the engine thread.
+ * The keys of other groups that are present while one command runs, and the local and remote keys that the command has
+ * changed. Owned by the engine thread.
  */
 public final class RemoteKeys {
     private final Map<ByteBuffer, Integer> participants = new LinkedHashMap<>();
@@ -29,18 +29,18 @@ public final class RemoteKeys {
         }
     }
 
-    /** Whether changes are noted. */
+    /** Returns whether changes are being recorded. */
     public boolean areHere() {
         return noting;
     }
 
-    /** From now on changes are noted. */
+    /** Starts recording changes. */
     public void begin() {
         changed.clear();
         noting = true;
     }
 
-    /** Returns how many bytes of local values may be stored under remote keys. */
+    /** Sets how many bytes of local values may be stored under remote keys. */
     public void limit(long bytes) {
         freeBytes = bytes;
     }
@@ -59,19 +59,19 @@ public final class RemoteKeys {
         return participants.get(key);
     }
 
-    /** Whether the key belongs to a participant. */
+    /** Returns whether the key belongs to a participant. */
     public boolean isOne(byte[] key, int offset, int length) {
         return noting && participants.containsKey(ByteBuffer.wrap(key, offset, length));
     }
 
-    /** A key is about to change, or has. */
+    /** Records that a key has changed or is about to. */
     public void changed(int database, byte[] key, int offset, int length) {
         if (noting) {
             changed.add(new Place(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length))));
         }
     }
 
-    /** All keys of a database go, or become others. */
+    /** Records that all keys of a database are flushed or swapped. */
     public void changed(int database) {
         if (noting) {
             List.copyOf(changed).forEach(place -> changed.add(new Place(database, place.name)));
@@ -79,7 +79,7 @@ public final class RemoteKeys {
         }
     }
 
-    /** The keys that were changed since {@link #begin}, in their order; after {@link #end} the group's own. */
+    /** The keys changed since {@link #begin}, in order. After {@link #end}, only the local keys remain. */
     public Set<Place> changed() {
         return changed;
     }

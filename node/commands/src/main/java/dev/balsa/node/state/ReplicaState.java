@@ -25,7 +25,7 @@ public final class ReplicaState implements AutoCloseable {
     private final LongCommand longCommand;
     private ClusterMetadata cluster = ClusterMetadata.NONE;
 
-    /** Takes over the keyspace, which must not belong to another state. */
+    /** Takes ownership of the keyspace, which must not belong to another state. */
     public ReplicaState(Keyspace keyspace) {
         this.keyspace = keyspace;
         scripts = new Scripts(keyspace.libraries());

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a script may use. Every replica of a group must have the same: by these a script ends.
+ * The resource limits of scripts. They determine where a script is aborted, so they must be the same on all replicas of
+ * a group.
  *
- * @param instructions what one run may do, counted; about a hundred million a second
- * @param memoryBytes what one run may allocate before it asks for as much again
- * @param evaluatedMax how many scripts are kept that were only evaluated
+ * @param instructions the number of instructions per run; about a hundred million execute per second
+ * @param memoryBytes the memory that one run may allocate before it must request the same amount again
+ * @param evaluatedMax the number of cached scripts that were evaluated but not loaded
  */
 public record ScriptLimits(long instructions, long memoryBytes, long evaluatedMax) {
     /** The directives, in the order of the components. */
@@ -17,7 +18,7 @@ public record ScriptLimits(long instructions, long memoryBytes, long evaluatedMa
 
     public static final ScriptLimits DEFAULT = new ScriptLimits(2_000_000_000L, 64L << 20, 500);
 
-    /** The limits of which {@link #values} gave these. */
+    /** The inverse of {@link #values}. */
     public static ScriptLimits of(List<Long> v) {
         return new ScriptLimits(v.get(0), v.get(1), v.get(2));
     }
@@ -27,7 +28,7 @@ public record ScriptLimits(long instructions, long memoryBytes, long evaluatedMa
         return List.of(instructions, memoryBytes, evaluatedMax);
     }
 
-    /** These limits with one changed; the same if there is no such directive. */
+    /** Returns a copy with one limit changed, or this instance if the directive is unknown. */
     public ScriptLimits with(String directive, long value) {
         int place = DIRECTIVES.indexOf(directive);
         if (place < 0) {

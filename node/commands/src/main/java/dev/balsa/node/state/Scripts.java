@@ -19,17 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scripts and libraries of functions as text: part of the replicated state of every group. What the text means is the
- * business of who runs it. Owned by the engine thread.
+ * The source text of scripts and function libraries, part of every group's replicated state. This class does not
+ * interpret the text. Owned by the engine thread.
  *
- * <p>A script that was loaded stays; of those that were only evaluated the ones that were used last, as many as the
- * limits say. A use counts only if it came through the log.
+ * <p>Loaded scripts are kept permanently. Scripts that were only evaluated are kept in an LRU cache whose size the
+ * limits define. Only uses that go through the log affect the LRU order.
  */
 public final class Scripts {
     private static final int OVERHEAD_BYTES = 160;
 
     private final LinkedHashMap<String, Script> loaded = new LinkedHashMap<>();
-    /** The one that was used last comes last. */
+    /** In LRU order, the most recently used last. */
     private final LinkedHashMap<String, Script> evaluated = new LinkedHashMap<>();
     private final FunctionLibraries libraries;
     private ScriptLimits limits = ScriptLimits.DEFAULT;
@@ -39,7 +39,7 @@ public final class Scripts {
         this.libraries = libraries;
     }
 
-    /** A script. Immutable if its text is left alone. */
+    /** A script. Immutable, provided that its text is not modified. */
     public static final class Script {
         private final String sha;
         private final byte[] body;
@@ -54,7 +54,7 @@ public final class Scripts {
             return sha;
         }
 
-        /** The text: not to be written to. */
+        /** The text, which must not be modified. */
         public byte[] body() {
             return body;
         }
@@ -75,7 +75,7 @@ public final class Scripts {
         }
     }
 
-    /** What scripts may use. */
+    /** The resource limits of scripts. */
     public ScriptLimits limits() {
         return limits;
     }
@@ -85,13 +85,13 @@ public final class Scripts {
         forgetOld();
     }
 
-    /** The script of that SHA-1, in lower case. */
+    /** Returns the script with a lower-case SHA-1 digest, or null. */
     public @Nullable Script find(String sha) {
         Script script = loaded.get(sha);
         return script == null ? evaluated.get(sha) : script;
     }
 
-    /** Keeps a script for good. */
+    /** Stores a script permanently. */
     public void load(Script script) {
         Script old = evaluated.remove(script.sha);
         if (old != null) {
@@ -101,7 +101,7 @@ public final class Scripts {
         }
     }
 
-    /** A script that was evaluated: kept as long as others are not used later. */
+    /** Adds an evaluated script to the LRU cache, or marks it as most recently used. */
     public void evaluated(Script script) {
         if (loaded.containsKey(script.sha) || !evaluated.isEmpty() && evaluated.lastEntry().getValue() == script) {
             return;
@@ -127,14 +127,14 @@ public final class Scripts {
         }
     }
 
-    /** Forgets all scripts; libraries stay. */
+    /** Removes all scripts, but not the libraries. */
     public void flush() {
         loaded.clear();
         evaluated.clear();
         bytes = 0;
     }
 
-    /** The texts of all scripts: not to be written to. */
+    /** The texts of all scripts, which must not be modified. */
     public List<byte[]> texts() {
         List<byte[]> texts = new ArrayList<>();
         loaded.values().forEach(script -> texts.add(script.body));
@@ -142,7 +142,7 @@ public final class Scripts {
         return texts;
     }
 
-    /** How many scripts there are. */
+    /** The number of scripts. */
     public int size() {
         return loaded.size() + evaluated.size();
     }
@@ -179,12 +179,12 @@ public final class Scripts {
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            throw new UncheckedIOException("in-memory write failed", e);
         }
         return bytesOut.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if {@link #capture} has not made it */
+    /** @throws IllegalArgumentException if the bytes were not produced by {@link #capture} */
     public void restore(byte[] all) {
         flush();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(all))) {
@@ -195,7 +195,7 @@ public final class Scripts {
                 }
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("no scripts", e);
+            throw new IllegalArgumentException("malformed script cache in snapshot", e);
         }
     }
 }

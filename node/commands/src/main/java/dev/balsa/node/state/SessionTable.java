@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The client sessions of a group and their cached replies. Replicated state, owned by the engine thread. */
 public final class SessionTable {
-    /** Longer replies are not kept. */
+    /** Longer replies are not cached. */
     private static final int REPLY_MAX_BYTES = 64 << 10;
     private static final int GENERATION_COMMANDS = 8192;
     private static final int GENERATION_BYTES = 1 << 20;
-    /** Who has said nothing for so long will not ask any more. */
+    /** A session that is idle for this long is assumed to be abandoned. */
     private static final long AGE_MAX_MILLIS = 600_000;
     private static final int LOST = -1;
     private static final int REUSED_MAX_BYTES = 4 << 10;
@@ -53,16 +53,16 @@ public final class SessionTable {
     private boolean seen;
     private long sweptMillis;
 
-    /** Whose command waits, and its number. */
+    /** The session and the sequence number of a blocked command. */
     private record Waiting(long sender, long number) {}
 
-    /** Hears which numbers have run. */
+    /** Receives the sequence numbers that have run. */
     public interface Replies {
-        /** @param reply null: it is not kept */
+        /** @param reply null if it is not cached */
         void ran(long number, byte @Nullable [] reply);
     }
 
-    /** Replies in the order in which they were given: number (8), how many follow it (4), length (4), bytes. */
+    /** Replies in execution order, each as sequence number (8), repeat count (4), length (4) and bytes. */
     private static final class Generation {
         private static final VarHandle LONG =
                 MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -109,7 +109,7 @@ public final class SessionTable {
             length = needed;
         }
 
-        /** Whether the number follows the last one and was answered as that was: then it is noted there. */
+        /** Extends the last record and returns true if the sequence number follows it and the reply is equal. */
         private boolean repeats(long number, byte[] reply, int size) {
             int more = (int) INT.get(bytes, last + MORE_AT) + 1;
             if ((int) INT.get(bytes, last + SIZE_AT) != size || (long) LONG.get(bytes, last) + more != number
@@ -120,7 +120,7 @@ public final class SessionTable {
             return true;
         }
 
-        /** Nearly all are a few bytes, for which the JDK's comparison takes longer than a loop. */
+        /** Nearly all replies are a few bytes long, for which a loop is faster than the JDK's comparison. */
         private boolean equalsLast(byte[] reply, int size) {
             for (int i = 0; i < size; i++) {
                 if (bytes[last + HEAD + i] != reply[i]) {
@@ -166,14 +166,14 @@ public final class SessionTable {
         }
     }
 
-    /** One link of a frontend. */
+    /** The session of one link of a frontend. */
     public static final class Session {
         private final long id;
         private final int protocol;
         private boolean ended;
         private boolean single;
         private long lastMillis;
-        /** What is kept of numbers up to this one is not all that has run. */
+        /** The cache is incomplete for sequence numbers up to this one. */
         private long forgotten;
         private Generation younger = new Generation();
         private Generation older = new Generation();
@@ -184,7 +184,7 @@ public final class SessionTable {
             this.lastMillis = nowMillis;
         }
 
-        /** Whether it is the one with this id, and its writes count. */
+        /** Returns whether this session has the given ID and is open. */
         public boolean is(long wanted) {
             return id == wanted && !ended;
         }
@@ -195,9 +195,9 @@ public final class SessionTable {
         }
 
         /**
-         * A write of its has run.
+         * Caches the reply of a write.
          *
-         * @param length of the reply; -1: there was no room for it
+         * @param length the length of the reply; -1 if it exceeded the reply buffer
          */
         public void ran(long number, byte[] reply, int length, long nowMillis) {
             if (single) {
@@ -210,12 +210,12 @@ public final class SessionTable {
             lastMillis = nowMillis;
         }
 
-        /** It sends a write only when it has the reply of the one before. */
+        /** Marks the session as serial: it sends a write only after it has received the previous reply. */
         public void oneAtATime() {
             single = true;
         }
 
-        /** Its front has the replies up to this number. */
+        /** Records that the frontend has received the replies up to this sequence number. */
         public void acknowledge(long number) {
             if (older.highest <= number) {
                 dropOlder();
@@ -255,15 +255,16 @@ public final class SessionTable {
         }
     }
 
-    /** Whether there ever was one: then every member can read what they send. */
+    /** Returns whether there has ever been a session, which implies that all members support them. */
     public boolean seen() {
         return seen;
     }
 
-    /** A sender begins; false if there was one with this id. */
+    /** Opens a session; returns false if the ID is already known. */
     public boolean open(long id, int protocol, long nowMillis) {
         seen = true;
-        // Once a second of the log at most: thousands of clients that wait open theirs at once after a failover.
+        // Sweep at most once per second of log time: after a failover, thousands of blocked clients open sessions
+        // simultaneously.
         if (nowMillis - sweptMillis >= 1_000) {
             sweptMillis = nowMillis;
             Set<Long> awaited = new LinkedHashSet<>();
@@ -273,17 +274,17 @@ public final class SessionTable {
         return all.putIfAbsent(id, new Session(id, protocol, nowMillis)) == null;
     }
 
-    /** The sender with this id, null if its writes do not count. */
+    /** Returns the session with this ID, or null if it is unknown or closed. */
     public @Nullable Session find(long id) {
         Session found = all.get(id);
         return found == null || found.ended ? null : found;
     }
 
     /**
-     * No write of the sender counts from now on.
+     * Closes a session, so that its later writes have no effect, and reports its cached replies.
      *
-     * @param from the first number that is asked for
-     * @return the highest number of which nobody knows any more whether it has run; -1: there is no such sender
+     * @param from the first sequence number to report
+     * @return the highest sequence number whose outcome is no longer known; -1 if there is no such session
      */
     public long resume(long id, long from, long nowMillis, Replies to) {
         Session sender = all.get(id);
@@ -297,26 +298,29 @@ public final class SessionTable {
         return sender.forgotten;
     }
 
-    // -- commands that wait ---------------------------------------------------------------------------------------
+    // -- blocked commands -----------------------------------------------------------------------------------------
 
-    /** A command of a sender waits, as this waiter. */
+    /** Records that a command of a session is blocked as this waiter. */
     public void waits(long waiter, Session sender, long number) {
         waiting.put(waiter, new Waiting(sender.id, number));
     }
 
-    /** Who has sent the waiter's command; null: nobody who numbers. */
+    /** Returns the session of a waiter's command, or null if it has none. */
     public @Nullable Session sessionOf(long waiter) {
         Waiting one = waiting.isEmpty() ? null : waiting.get(waiter);
         return one == null ? null : all.get(one.sender);
     }
 
-    /** The waiter waits no longer; returns the number of its command. After {@link #sessionOf} has found somebody. */
+    /**
+     * Removes a waiter and returns the sequence number of its command. Call it after {@link #sessionOf} has found a
+     * session.
+     */
     public long waited(long waiter) {
         Waiting one = waiting.remove(waiter);
         return one == null ? 0 : one.number;
     }
 
-    /** The waiters of a sender. */
+    /** The waiters of a session. */
     public List<Long> waitersOf(long sender) {
         List<Long> ids = new ArrayList<>();
         waiting.forEach((waiter, one) -> {
@@ -327,9 +331,9 @@ public final class SessionTable {
         return ids;
     }
 
-    // -- in a snapshot --------------------------------------------------------------------------------------------
+    // -- snapshots ------------------------------------------------------------------------------------------------
 
-    /** Everything, for a snapshot; empty if there was never a sender. */
+    /** Encodes the table for a snapshot; empty if there has never been a session. */
     public byte[] toBytes() {
         if (!seen) {
             return new byte[0];
@@ -344,7 +348,10 @@ public final class SessionTable {
         return to.array();
     }
 
-    /** Of {@link #toBytes}, what is the same on all replicas: a reply such as that of OBJECT IDLETIME need not be. */
+    /**
+     * Returns the part of {@link #toBytes} that is equal on all replicas. Replies such as that of OBJECT IDLETIME may
+     * differ.
+     */
     public static byte[] withoutReplies(byte[] saved) {
         SessionTable senders = new SessionTable();
         senders.restore(saved);
@@ -355,7 +362,7 @@ public final class SessionTable {
         return senders.toBytes();
     }
 
-    /** Takes over what {@link #toBytes} gave. */
+    /** Restores the output of {@link #toBytes}. */
     public void restore(byte[] from) {
         seen = true;
         ByteBuffer in = ByteBuffer.wrap(from);

@@ -18,21 +18,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Slots go from group to group, and two logs must agree who has them. The target's log is the only judge:
+ * When slots migrate between groups, two logs must agree on their owner. The target's log alone decides:
  *
  *     source   held ─────────────────────── FENCE ─ leaving ───────── GIVEN ─ away          (or KEPT ─ held)
  *     target            TAKE ─ coming ─ PUT ─ PUT ──────── OWN ─ held                       (or REFUSE ─ away)
  *
- * An attempt has a number that only grows. A target remembers, for each source, the highest that it has heard of and
- * what became of it: of OWN and REFUSE the first one in its log counts, and both are answered with which it was. So the
- * source, or whoever leads it by then, may ask again as often as it likes, and nobody needs a clock.
+ * Attempt numbers increase monotonically. For each source, a target records the highest attempt it has seen and its
+ * outcome. Whichever of OWN and REFUSE comes first in the target's log decides, and both reply with the decision. The
+ * source's current leader can therefore repeat the request any number of times, and the protocol needs no clock.
  *
- * `turn` counts how often a slot has moved: of two stories about who has it the one with the higher turn is newer.
+ * The slot epoch counts a slot's migrations. When two ownership claims conflict, the higher epoch wins.
  */
 
 /**
- * Which slots a group has: part of its replicated state. Until slots have moved for the first time the {@link #version}
- * is 0, and the group has those that the cluster was bootstrapped with. Owned by the engine thread.
+ * The slots that a group holds, part of its replicated state. Until the first migration the {@link #version} is 0, and
+ * the group holds the slots that it was bootstrapped with. Owned by the engine thread.
  */
 public final class SlotStates implements SlotFilter {
     /** The AUX field of a snapshot that holds {@link #toBytes}. */
@@ -58,10 +58,10 @@ public final class SlotStates implements SlotFilter {
         }
     };
 
-    /** What a target says of an attempt. */
+    /** The outcome of an attempt, as decided by the target. */
     public enum Outcome { OPEN, OWNED, REFUSED }
 
-    /** What has come, or is coming, from a group. */
+    /** The state of incoming migrations from one source group. */
     private static final class Incoming {
         private long attempt;
         private long owned;
@@ -76,13 +76,13 @@ public final class SlotStates implements SlotFilter {
     }
 
     /**
-     * Slots that wait for the outcome of an attempt.
+     * Fenced slots that await the outcome of an attempt.
      *
-     * @param slots not to be changed
+     * @param slots must not be modified
      */
     public record Outgoing(long attempt, int target, int epoch, BitSet slots) {}
 
-    /** Hears on the engine thread that this group has come to have slots. */
+    /** Called on the engine thread when this group has acquired slots. */
     @FunctionalInterface
     public interface Listener {
         void arrived(SlotStates now);
@@ -100,7 +100,7 @@ public final class SlotStates implements SlotFilter {
     private @Nullable Outgoing outgoing;
     private Listener listener = _ -> {};
 
-    /** Counts the changes of what the group has; 0: there was none, and nobody has to look. */
+    /** Counts the changes of the group's slots. While it is 0, no ownership checks are needed. */
     public int version() {
         return version;
     }
@@ -110,17 +110,17 @@ public final class SlotStates implements SlotFilter {
         return version != 0;
     }
 
-    /** Who hears of slots that have come. */
+    /** Sets the listener for acquired slots. */
     public void listener(Listener listener) {
         this.listener = listener;
     }
 
-    /** Whether the group runs commands for the slot. */
+    /** Returns whether the group runs commands for the slot. */
     public boolean holds(int slot) {
         return version == 0 || held.get(slot);
     }
 
-    /** Whether the group has all slots, as far as is known here: nothing of the kind was ever said at version 0. */
+    /** Returns whether the group holds all slots. Always true at version 0, where no ownership is recorded. */
     public boolean holdsAll() {
         return version == 0 || held.cardinality() == Slots.COUNT;
     }
@@ -140,27 +140,27 @@ public final class SlotStates implements SlotFilter {
         return !left.isEmpty() || isReceiving();
     }
 
-    /** Whether commands for the slot wait for the outcome of an attempt. */
+    /** Returns whether commands for the slot must wait for the outcome of an attempt. */
     public boolean isLeaving(int slot) {
         return outgoing != null && outgoing.slots.get(slot);
     }
 
-    /** Slots that wait for the outcome of an attempt; null: none do. */
+    /** The fenced slots that await the outcome of an attempt, or null if there are none. */
     public @Nullable Outgoing outgoing() {
         return outgoing;
     }
 
-    /** A copy of the slots that the group has. */
+    /** Returns a copy of the set of slots that the group holds. */
     public BitSet held() {
         return (BitSet) held.clone();
     }
 
-    /** How often a slot had moved when it came here. */
+    /** The epoch with which a slot arrived in this group. */
     public int epoch(int slot) {
         return epochs.length == 0 ? 0 : epochs[slot];
     }
 
-    /** Slots that are on their way here. */
+    /** The slots that are being imported. */
     public BitSet coming() {
         BitSet all = new BitSet();
         for (Incoming arrival : arrivals.values()) {
@@ -171,7 +171,7 @@ public final class SlotStates implements SlotFilter {
         return all;
     }
 
-    /** Whether slots are on their way to this group. */
+    /** Returns whether slots are being imported. */
     public boolean isReceiving() {
         for (Incoming arrival : arrivals.values()) {
             if (arrival.outcome == Outcome.OPEN) {
@@ -181,12 +181,12 @@ public final class SlotStates implements SlotFilter {
         return false;
     }
 
-    /** Whether slots are on their way, or ordered elsewhere. */
+    /** Returns whether slots are being imported or exported, or their migration has been requested. */
     public boolean isMigrating() {
         return outgoing != null || !requests.isEmpty() || isReceiving();
     }
 
-    /** For who looks whether it goes on: another number after each piece. */
+    /** A progress indicator for detecting stalls. It changes with each batch. */
     public long progress() {
         long sum = 0;
         for (Incoming arrival : arrivals.values()) {
@@ -195,7 +195,7 @@ public final class SlotStates implements SlotFilter {
         return sum;
     }
 
-    /** Attempts that are open, by the group that they come from. */
+    /** The open attempts, by source group. */
     public SortedMap<Integer, Long> open() {
         TreeMap<Integer, Long> open = new TreeMap<>();
         arrivals.forEach((source, arrival) -> {
@@ -222,7 +222,10 @@ public final class SlotStates implements SlotFilter {
         return owned;
     }
 
-    /** Before anything else: the slots that the group has, if none have ever moved. */
+    /**
+     * Initializes the state with the slots that the group was bootstrapped with, unless a migration has already done
+     * so. Must precede all other changes.
+     */
     public void begin(BitSet founded) {
         if (version == 0) {
             version = 1;
@@ -233,12 +236,15 @@ public final class SlotStates implements SlotFilter {
 
     // -- migration requests -------------------------------------------------------------------------------------
 
-    /** Slots that are to go to other groups, by group; not to be changed. */
+    /** The slots whose migration is requested, by target group. Must not be modified. */
     public NavigableMap<Integer, BitSet> requests() {
         return requests;
     }
 
-    /** Has those of these slots that the group has sent to another one; false: some are to go elsewhere. */
+    /**
+     * Requests the migration of those given slots that the group owns. Returns false if some are already requested for
+     * another target.
+     */
     public boolean request(int target, BitSet desired) {
         BitSet mine = (BitSet) desired.clone();
         BitSet all = held();
@@ -257,12 +263,12 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** What has not gone stays. */
+    /** Cancels all requests. Slots that have not migrated stay in this group. */
     public void cancel() {
         requests.clear();
     }
 
-    /** As {@link #cancel()}, for those of these slots that are ordered to that group. */
+    /** Like {@link #cancel()}, but only for the given slots and target. */
     public void cancel(int target, BitSet slots) {
         requests.computeIfPresent(target, (_, ordered) -> {
             ordered.andNot(slots);
@@ -272,7 +278,7 @@ public final class SlotStates implements SlotFilter {
 
     // -- the source ---------------------------------------------------------------------------------------------
 
-    /** Commands for these slots wait from now on; false if the group does not have them all. */
+    /** Fences slots, so that their commands wait. Returns false if the group does not hold them all. */
     public boolean fence(long attempt, int target, BitSet slots) {
         BitSet lacking = (BitSet) slots.clone();
         lacking.andNot(held);
@@ -285,7 +291,7 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** The turn that slots have when they have gone. */
+    /** Returns the epoch that the slots will have after their migration. */
     public int nextEpoch(BitSet slots) {
         int epoch = 0;
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
@@ -294,7 +300,7 @@ public final class SlotStates implements SlotFilter {
         return epoch + 1;
     }
 
-    /** The target has them; false if nobody waits for that attempt. */
+    /** Records that the target owns the fenced slots. Returns false if that attempt is not the fenced one. */
     public boolean given(long attempt) {
         Outgoing gone = outgoing;
         if (gone == null || gone.attempt != attempt) {
@@ -311,7 +317,7 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** The target never will have them: the group serves as before. */
+    /** Records that the target has refused the fenced slots, so the group serves them again. */
     public boolean kept(long attempt) {
         Outgoing stays = outgoing;
         if (stays == null || stays.attempt != attempt) {
@@ -325,7 +331,7 @@ public final class SlotStates implements SlotFilter {
 
     // -- the target ---------------------------------------------------------------------------------------------
 
-    /** An attempt begins, and what an earlier one of the same source has left is void. False: it does not begin. */
+    /** Starts an attempt and aborts any earlier open attempt of the same source. Returns false if it is rejected. */
     public boolean take(int source, long attempt, int epoch, BitSet slots) {
         Incoming arrival = arrivals.computeIfAbsent(source, _ -> new Incoming());
         if (attempt <= arrival.attempt) {
@@ -350,7 +356,7 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** Whether a piece is the next one of its attempt, and counts it. */
+    /** Counts a batch and returns true if it is the next one of its attempt. */
     public boolean tryAccept(int source, long attempt, int piece) {
         Incoming arrival = arrivals.get(source);
         if (arrival == null || !arrival.isOpen(attempt) || piece != arrival.pieces + 1) {
@@ -360,13 +366,13 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** Whether a piece of an open attempt is here. */
+    /** Returns whether a batch of an open attempt has been received. */
     public boolean has(int source, long attempt, int piece) {
         Incoming arrival = arrivals.get(source);
         return arrival != null && arrival.isOpen(attempt) && piece <= arrival.pieces;
     }
 
-    /** The last piece was taken: the group has the slots from now on, if the attempt is open. */
+    /** Takes ownership of the slots after the last batch, provided that the attempt is open. */
     public Outcome own(int source, long attempt) {
         Incoming arrival = arrivals.get(source);
         if (arrival == null || !arrival.isOpen(attempt)) {
@@ -383,7 +389,7 @@ public final class SlotStates implements SlotFilter {
         return Outcome.OWNED;
     }
 
-    /** The attempt is void for ever, unless the group has its slots: then it keeps them. Says which. */
+    /** Aborts an attempt permanently, unless the group already owns its slots. Returns the outcome. */
     public Outcome refuse(int source, long attempt) {
         Incoming arrival = arrivals.computeIfAbsent(source, _ -> new Incoming());
         if (arrival.owned == attempt) {
@@ -404,17 +410,17 @@ public final class SlotStates implements SlotFilter {
         }
     }
 
-    /** Databases were emptied, or changed places: what is coming would be a part of what was. */
+    /** Aborts all open imports after a flush or swap of databases, because their data would be incomplete. */
     public void emptied() {
         arrivals.values().forEach(this::refuse);
     }
 
-    /** Whether the group has no slots and never will have any: it is needed no longer. */
+    /** Returns whether the group is retired: it has no slots and accepts none. */
     public boolean isEnded() {
         return ended;
     }
 
-    /** No slots come from now on; false: there are some, or may be. */
+    /** Retires the group, so that it accepts no slots. Returns false if it holds slots or is migrating. */
     public boolean end() {
         if (!held.isEmpty() || isMigrating()) {
             return false;
@@ -423,7 +429,7 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    // -- keys that are left over: housekeeping of each replica, no part of the state ------------------------------
+    // -- leftover keys: local cleanup on each replica, not part of the replicated state ---------------------------
 
     @Override
     public BitSet left() {
@@ -440,7 +446,7 @@ public final class SlotStates implements SlotFilter {
         return removed;
     }
 
-    /** Removes what is left of slots that are coming again. */
+    /** Removes the leftover keys of slots that are being imported again. */
     public void sweep(BitSet slots, KeyRemover remover) {
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
             if (left.get(slot)) {
@@ -450,9 +456,9 @@ public final class SlotStates implements SlotFilter {
         }
     }
 
-    // -- in a snapshot ------------------------------------------------------------------------------------------
+    // -- snapshots ----------------------------------------------------------------------------------------------
 
-    /** Everything for {@link #restore}; empty if no slot has ever moved. */
+    /** Encodes the state for {@link #restore}; empty if no slot has ever migrated. */
     public byte[] toBytes() {
         if (version == 0) {
             return new byte[0];
@@ -500,7 +506,7 @@ public final class SlotStates implements SlotFilter {
             }
             out.writeBoolean(ended);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            throw new UncheckedIOException("in-memory write failed", e);
         }
         return bytes.toByteArray();
     }
@@ -515,7 +521,7 @@ public final class SlotStates implements SlotFilter {
         return BitSet.valueOf(in.readNBytes(in.readInt()));
     }
 
-    /** @throws IllegalArgumentException if {@link #toBytes} has not made it */
+    /** @throws IllegalArgumentException if the bytes were not produced by {@link #toBytes} */
     public void restore(byte[] all) {
         if (all.length == 0) {
             return;
@@ -548,18 +554,18 @@ public final class SlotStates implements SlotFilter {
             }
             ended = in.available() > 0 && in.readBoolean();
         } catch (IOException e) {
-            throw new IllegalArgumentException("no slots", e);
+            throw new IllegalArgumentException("malformed slot states in snapshot", e);
         }
     }
 
-    /** Says again which slots the group has: it is in use from now on. */
+    /** Reports the group's slots to the listener again. Called when this state is put into use. */
     public void publish() {
         listener.arrived(this);
     }
 
     /**
-     * Whether states that were seen one after the other, by their groups, are those of one moment as far as slots go:
-     * then each key is in one of them.
+     * Returns whether states captured at different times, keyed by group, form a consistent cut of slot ownership. Each
+     * key is then in exactly one of them.
      */
     public static boolean areConsistent(Map<Integer, SlotStates> groups) {
         for (Map.Entry<Integer, SlotStates> of : groups.entrySet()) {
@@ -578,7 +584,7 @@ public final class SlotStates implements SlotFilter {
         return true;
     }
 
-    /** Those that snapshots hold, see {@link #areConsistent}. */
+    /** Like {@link #areConsistent}, for the encoded states in snapshots. */
     public static boolean fit(SortedMap<Integer, byte[]> snapshots) {
         TreeMap<Integer, SlotStates> groups = new TreeMap<>();
         snapshots.forEach((group, bytes) -> {

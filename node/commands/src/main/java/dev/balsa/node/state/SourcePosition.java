@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a group has followed another server, whose changes it takes and no others; part of the replicated state.
- * What it has taken and where it stands change in one entry, so nothing is taken twice. A server that is a cluster has
- * a stream for each of its masters. Owned by the engine thread.
+ * The position of a group in the replication stream of a source server, whose changes are the only ones it accepts.
+ * Part of the replicated state. The data and the position change in the same entry, so no change is applied twice. A
+ * source that is a cluster has one stream per master. Owned by the engine thread.
  */
 public final class SourcePosition {
     /** The AUX field of a snapshot that holds {@link #toBytes}. */
@@ -18,7 +18,7 @@ public final class SourcePosition {
 
     private final List<Stream> streams = new ArrayList<>();
 
-    /** A place in what one server does. Owned as the whole. */
+    /** The position in the replication stream of one server. Owned by the engine thread. */
     public static final class Stream {
         private final String id;
         private long offset;
@@ -30,12 +30,12 @@ public final class SourcePosition {
             this.database = database;
         }
 
-        /** What is followed, without spaces and commas. */
+        /** The ID of the stream, without spaces or commas. */
         public String id() {
             return id;
         }
 
-        /** How many of its bytes were taken. */
+        /** The number of bytes of the stream that have been applied. */
         public long offset() {
             return offset;
         }
@@ -51,17 +51,19 @@ public final class SourcePosition {
         }
     }
 
-    /** Whether there is a source. Then keys die when it deletes them, and not of their deadlines. */
+    /**
+     * Returns whether there is a source. Keys then expire only when the source deletes them, not at their expiry time.
+     */
     public boolean isFollowed() {
         return !streams.isEmpty();
     }
 
-    /** What is followed; empty: nothing. */
+    /** The streams being replicated; empty if there is no source. */
     public List<Stream> streams() {
         return streams;
     }
 
-    /** Null: that is not followed. */
+    /** Returns the stream with this ID, or null if it is not being replicated. */
     public @Nullable Stream find(String id) {
         for (Stream stream : streams) {
             if (stream.id.equals(id)) {
@@ -71,13 +73,13 @@ public final class SourcePosition {
         return null;
     }
 
-    /** Follows this from its beginning, and nothing else. */
+    /** Replaces all streams with this one, at offset 0. */
     public void begin(String id) {
         end();
         streams.add(new Stream(id, 0, 0));
     }
 
-    /** Goes on with another one in the place of {@code before}, whose database stays selected. */
+    /** Replaces {@code before} with other streams, which inherit its selected database. */
     public void replace(Stream before, List<String> ids, List<Long> offsets) {
         int at = streams.indexOf(before);
         streams.remove(at);
@@ -86,12 +88,12 @@ public final class SourcePosition {
         }
     }
 
-    /** Follows nothing any more. */
+    /** Stops replicating. */
     public void end() {
         streams.clear();
     }
 
-    /** For {@link #restore}; empty: nothing is followed. */
+    /** Encodes the position for {@link #restore}; empty if there is no source. */
     public byte[] toBytes() {
         List<String> words = new ArrayList<>();
         for (Stream stream : streams) {
@@ -100,11 +102,11 @@ public final class SourcePosition {
         return String.join(" ", words).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** @throws IllegalArgumentException if {@link #toBytes} has not made it */
+    /** @throws IllegalArgumentException if the bytes were not produced by {@link #toBytes} */
     public void restore(byte[] bytes) {
         String[] words = new String(bytes, StandardCharsets.US_ASCII).split(" ", -1);
         if (words.length % WORDS != 0) {
-            throw new IllegalArgumentException("no position in a source");
+            throw new IllegalArgumentException("malformed source position in snapshot");
         }
         end();
         for (int i = 0; i < words.length; i += WORDS) {

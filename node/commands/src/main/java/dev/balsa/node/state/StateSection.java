@@ -70,14 +70,14 @@ record StateSection(
             of("balsa-long-command-bytes", state -> state.longCommand().captureBytes(),
                     (state, field) -> state.longCommand().restorePiece(field)));
 
-    /** A section at one moment. Any thread may use the image. */
+    /** A point-in-time image of a section. Any thread may use it. */
     interface Image {
         void write(String field, AuxFields.Sink sink) throws IOException;
 
         DataDigest addTo(DataDigest digest);
     }
 
-    /** @param digested selects what the digest covers of an encoding that is not empty */
+    /** @param digested selects the part of a non-empty encoding that the digest covers */
     record Encoded(Supplier<byte[]> bytes, UnaryOperator<byte[]> digested) implements Image {
         @Override
         public void write(String field, AuxFields.Sink sink) throws IOException {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link ReplicaState} at one moment. Its stored form is an RDB file that Redis can load, with the log time and the
- * sections in AUX fields. One background thread reads the snapshot once.
+ * A point-in-time view of a {@link ReplicaState}. Its stored form is an RDB file that Redis can load, with the log time
+ * and the sections in AUX fields. One background thread reads the snapshot once.
  */
 public final class StateSnapshot implements AuxFields, AutoCloseable {
     private static final String LOG_TIME = "balsa-log-time";

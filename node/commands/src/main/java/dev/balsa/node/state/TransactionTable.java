@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  *
  *     participant   free ─ LEND ─ prepared ──────────────── RETURN ─ free     with the new values, or unchanged
  *     coordinator                      SETTLE ─ committed ───────── forgotten
- *                                      (or CANCEL ─ aborted: a later SETTLE has no effect)
+ *                                      (or OUTCOME ─ aborted: a later SETTLE has no effect)
  *
  * A prepare locks whole slots, and commands on their keys wait. Participants are prepared in the order of their ids,
  * and the coordinator has the highest id. A waiting transaction therefore holds locks only in earlier groups, which
  * prevents deadlock.
  *
- * If the frontend fails, a participant asks the coordinator, which returns the commit record or logs an abort (CANCEL).
- * The abort record is needed while a commit may be in flight. Each commit carries the coordinator's log time from
- * before the first prepare; an old commit is refused, and abort records outlive that limit.
+ * If the frontend fails, a participant asks the coordinator, which returns the commit record or logs an abort
+ * (OUTCOME). The abort record is needed while a commit may be in flight. Each commit carries the coordinator's log time
+ * from before the first prepare; an old commit is refused, and abort records outlive that limit.
  *
- * A frontend that was only partitioned asks after the groups have recovered. If it were told that a committed
+ * A frontend that was only partitioned asks after the groups have recovered. If it received the reply that a committed
  * transaction had aborted, it would run the command again. The reply is therefore kept until the frontend acknowledges
  * it. If such replies were dropped, the coordinator reports the outcome as unknown.
  */
@@ -44,15 +44,15 @@ import org.jspecify.annotations.Nullable;
  * engine thread.
  */
 public final class TransactionTable {
-    /** A SETTLE that began so long ago, by the log's time, does nothing. */
+    /** A commit (SETTLE) of a transaction that began this long ago in log time is rejected. */
     private static final long COMMIT_MAX_MILLIS = 1_800_000;
     private static final long ABORT_RETENTION_MILLIS = 2 * COMMIT_MAX_MILLIS;
-    /** Longer replies are not kept for a frontend that has not heard them. */
+    /** Longer replies are not cached for a frontend that has not received them. */
     public static final int REPLY_MAX_BYTES = 64 << 10;
 
-    /** Stands for all slots, including those that arrive later. It is locked with the whole group. */
+    /** A pseudo slot that represents all slots, including those imported later. It is locked with the whole group. */
     public static final int WHOLE = Slots.COUNT;
-    /** In the place of a {@link Change}'s deadline: it is a command for whole databases, and the value is its RESP. */
+    /** As the expiry time of a {@link Change}, marks a command on whole databases, whose RESP encoding is the value. */
     public static final long COMMAND = -1;
     private static final int UNHEARD_MAX = 1024;
 
@@ -66,7 +66,7 @@ public final class TransactionTable {
     private boolean passedOver;
     private long changes;
 
-    /** Of commands that began up to this time, nothing may be left although they have run. */
+    /** Transactions that began up to this time may have committed although no record remains. */
     private long forgottenMillis = -1;
 
     private record Prepared(Terms terms, BitSet slots) {}
@@ -81,20 +81,20 @@ public final class TransactionTable {
     public record Terms(int coordinatorGroup, int timeoutMillis) {}
 
     /**
-     * What became of a command.
+     * The outcome of a committed transaction.
      *
      * @param participants the groups that hold locks for the transaction
-     * @param reply of the command, as RESP; null: it was too long
+     * @param reply the command's reply in RESP; null if it was too long
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed along, never compared
     public record Outcome(List<Integer> participants, List<Change> changes, byte @Nullable [] reply) {}
 
-    /** Whether there ever was any: then every member can read such entries. */
+    /** Returns whether there has ever been a transaction, which implies that all members support them. */
     public boolean seen() {
         return seen;
     }
 
-    /** Every member has said that it can read such entries. */
+    /** Records that all members support transactions. */
     public void see() {
         seen = true;
     }
@@ -106,17 +106,17 @@ public final class TransactionTable {
 
     // -- participant ----------------------------------------------------------------------------------------------
 
-    /** Whether no transaction is prepared. */
+    /** Returns whether no transaction is prepared. */
     public boolean isEmpty() {
         return prepared.isEmpty();
     }
 
-    /** Whether a slot is locked, so that no command may touch its keys. */
+    /** Returns whether a slot is locked, so that no command may access its keys. */
     public boolean isLocked(int slot) {
         return slots.get(slot);
     }
 
-    /** Whether any of these slots is. */
+    /** Returns whether any of these slots is locked. */
     public boolean isAnyLocked(BitSet of) {
         return slots.intersects(of);
     }
@@ -159,20 +159,20 @@ public final class TransactionTable {
     /**
      * Records that a blocked client could not be served because it needs a locked slot.
      *
-     * @param everywhere whether it waits on every replica
+     * @param everywhere whether the waiter is replicated, rather than a read on this replica
      */
     public void passOver(boolean everywhere) {
         passedOver |= everywhere;
     }
 
-    /** Whether there was such a one since this was asked last. */
+    /** Returns whether a replicated waiter was passed over since the last call. */
     public boolean takePassedOver() {
         boolean was = passedOver;
         passedOver = false;
         return was;
     }
 
-    /** Keys of other groups that are here while a command runs; no part of the state. */
+    /** The keys of other groups that are present while a command runs. Not part of the replicated state. */
     public RemoteKeys remoteKeys() {
         return remoteKeys;
     }
@@ -180,7 +180,7 @@ public final class TransactionTable {
     // -- coordinator ----------------------------------------------------------------------------------------------
 
     /**
-     * Whether a transaction may commit.
+     * Returns whether a transaction may commit.
      *
      * @param beganMillis the log time of this group before the first prepare
      */
@@ -190,12 +190,15 @@ public final class TransactionTable {
                 && nowMillis - beganMillis < COMMIT_MAX_MILLIS;
     }
 
-    /** The command has run. */
+    /** Records the commit of a transaction. */
     public void commit(long id, Outcome outcome) {
         committed.put(id, outcome);
     }
 
-    /** What became of the command; null: it never runs from now on, and has not unless {@link #mayHaveForgotten}. */
+    /**
+     * Returns the outcome of a committed transaction. Otherwise records an abort and returns null: the transaction can
+     * no longer commit, and has not committed unless {@link #mayHaveForgotten}.
+     */
     public @Nullable Outcome outcome(long id, long nowMillis) {
         seen = true;
         Unacknowledged kept = unheard.get(id);
@@ -207,7 +210,7 @@ public final class TransactionTable {
         return outcome;
     }
 
-    /** Whether a command that began then may have run, although there is no outcome. */
+    /** Returns whether a transaction that began at that time may have committed although no record remains. */
     public boolean mayHaveForgotten(long beganMillis) {
         return beganMillis <= forgottenMillis;
     }
@@ -236,9 +239,9 @@ public final class TransactionTable {
         return committed;
     }
 
-    // -- in a snapshot --------------------------------------------------------------------------------------------
+    // -- snapshots ------------------------------------------------------------------------------------------------
 
-    /** Everything for {@link #restore}; empty if there was never anything. */
+    /** Encodes the table for {@link #restore}; empty if there has never been a transaction. */
     public byte[] toBytes() {
         if (!seen) {
             return new byte[0];
@@ -271,12 +274,15 @@ public final class TransactionTable {
                 write(one.getValue().outcome, out);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            throw new UncheckedIOException("in-memory write failed", e);
         }
         return bytes.toByteArray();
     }
 
-    /** Of {@link #toBytes}, what is the same on all replicas: a reply such as that of OBJECT IDLETIME need not be. */
+    /**
+     * Returns the part of {@link #toBytes} that is equal on all replicas. Replies such as that of OBJECT IDLETIME may
+     * differ.
+     */
     public static byte[] withoutReplies(byte[] saved) {
         TransactionTable transactions = new TransactionTable();
         transactions.restore(saved);
@@ -310,7 +316,7 @@ public final class TransactionTable {
         out.write(text);
     }
 
-    /** Takes over what {@link #toBytes} gave. */
+    /** Restores the output of {@link #toBytes}. */
     public void restore(byte[] from) {
         seen = true;
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(from))) {
@@ -332,7 +338,7 @@ public final class TransactionTable {
                 unheard.put(in.readLong(), new Unacknowledged(in.readLong(), readOutcome(in)));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("no loans", e);
+            throw new IllegalArgumentException("malformed transaction table in snapshot", e);
         }
     }
 

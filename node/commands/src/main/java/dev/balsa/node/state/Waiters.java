@@ -17,25 +17,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: BLPOP on an empty list waits, and the push that comes later must serve it on every replica alike, also
- * on one that was restored from a snapshot. So who waits for what is state, like the keys themselves:
+ * BLPOP on an empty list blocks, and a later push must serve it identically on every replica, including one that was
+ * restored from a snapshot. Blocked commands (waiters) are therefore replicated state, like the keys:
  *
- *     all       id -> waiter: its command, when it gives up         ids grow, so their order is that of arrival
- *     places    (database, key) -> kind (and group) -> ids          first come, first served
- *     touched   keys changed by the running command that somebody waits for
- *     ready     those of them that can serve somebody, in the order in which they became so
+ *     all       id -> waiter: its command and its timeout           ids increase in arrival order
+ *     places    (database, key) -> kind (and group) -> ids          FIFO queues
+ *     touched   keys with waiters that the running command has changed
+ *     ready     touched keys that can serve a waiter, in the order in which they became ready
  *
- * A command that finds its key ready runs again as it was sent (ReadyKeys does that, in the package of the commands).
- * If it still finds nothing it keeps its place. Those that wait for one consumer group of a stream are a queue of their
- * own: when there is nothing for the first of them, there is nothing for the others.
+ * When its key is ready, a command runs again as it was sent (see ReadyKeys in the command package). If it still finds
+ * nothing, it keeps its position. The waiters for one consumer group of a stream form their own queue: if there is
+ * nothing for the first of them, there is nothing for the others.
  *
- * The entries of a term end with it: the first entry of the next finds every waiter gone, because nobody knows which of
- * their clients are still there.
+ * Waiters do not outlive their term. The first entry of the next term removes them all, because the new leader cannot
+ * know which of their clients are still connected.
  *
- *     add, remove: O(keys log n); a change: O(1) and only while somebody waits; no waiters: one comparison per change
+ *     add, remove: O(keys log n); a change: O(1) if there are waiters, otherwise one comparison
  */
 
-/** Commands that wait for keys. Owned by the engine thread. */
+/** The commands that are blocked on keys. Owned by the engine thread. */
 public final class Waiters {
     private static final int NO_GROUP = -1;
 
@@ -50,13 +50,13 @@ public final class Waiters {
     private long bytes;
     private long recheckMillis = Long.MAX_VALUE;
 
-    /** What a command waits for. The order is that of the numbers in snapshots. */
+    /** The kind of data that a command waits for. Snapshots store the ordinals. */
     public enum Kind {
         /** Elements of a list. */
         LIST(ValueType.LIST),
         /** Members of a sorted set. */
         ZSET(ValueType.ZSET),
-        /** Entries that are new to a consumer group, or the end of the group or of its stream. */
+        /** Entries that are new to a consumer group, or the deletion of the group or its stream. */
         GROUP(ValueType.STREAM),
         /** Entries of a stream. */
         STREAM(ValueType.STREAM);
@@ -67,32 +67,32 @@ public final class Waiters {
             this.type = type;
         }
 
-        /** Whether a key that holds a value of {@code found}, null = none, can be what is waited for. */
+        /** Returns whether a key of type {@code found} (null if missing) can serve this kind of waiter. */
         boolean isServedBy(@Nullable ValueType found) {
             return this == GROUP || found == type;
         }
     }
 
-    /** How a command stops waiting without being served. */
+    /** The reason a command is unblocked without being served. */
     public enum End {
-        /** Its time is over, or CLIENT UNBLOCK has said so. */
+        /** The timeout elapsed, or CLIENT UNBLOCK requested a timeout reply. */
         TIMEOUT,
         /** CLIENT UNBLOCK ... ERROR. */
         ERROR,
-        /** The client is no longer there. */
+        /** The client has disconnected. */
         GONE,
-        /** Another leader, or the same one anew. */
+        /** A new term has started, under the same or another leader. */
         TERM,
-        /** Its keys go to another group, and it waits on there. */
+        /** The keys are migrating to another group, where the command blocks again. */
         MOVED
     }
 
     /**
-     * A command that waits.
+     * A blocked command.
      *
-     * @param command as a RESP array; not to be changed
+     * @param command the command as a RESP array; must not be modified
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed along, never compared
     public record Waiter(long id, int database, Topic topic, long deadlineMillis, List<Key> keys, byte[] command) {
         private int bytes() {
             int sum = command.length;
@@ -103,10 +103,10 @@ public final class Waiters {
         }
     }
 
-    /** A waiter that is not there any more, and why. */
+    /** A waiter that was removed without being served, and the reason. */
     public record Ended(Waiter waiter, End how) {}
 
-    /** Equal by content. */
+    /** A key in a database; equal by content. */
     public record Key(int database, ByteBuffer name) {
         /** The key's name. */
         public byte[] copy() {
@@ -120,16 +120,17 @@ public final class Waiters {
         }
     }
 
-    /** Those that wait at a key for the same; {@code group} is empty but for {@link Kind#GROUP}. */
+    /** Identifies one queue of waiters at a key. {@code group} is empty except for {@link Kind#GROUP}. */
     public record Topic(Kind kind, ByteBuffer group) {}
 
-    /** What a command is to wait for.
+    /**
+     * A request to block a command.
      *
-     * @param group of consumers; empty but for {@link Kind#GROUP}
-     * @param deadlineMillis when it gives up, 0 = never
-     * @param command as a RESP array
+     * @param group the consumer group; empty except for {@link Kind#GROUP}
+     * @param deadlineMillis the time at which the command times out; 0 = never
+     * @param command the command as a RESP array
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed along, never compared
     public record BlockRequest(Kind kind, byte[] group, List<byte[]> keys, long deadlineMillis, byte[] command) {}
 
     private static int byTimeout(Waiter a, Waiter b) {
@@ -137,24 +138,24 @@ public final class Waiters {
         return first != 0 ? first : Long.compare(a.id, b.id);
     }
 
-    // -- who waits ----------------------------------------------------------------------------------------------
+    // -- waiters ------------------------------------------------------------------------------------------------
 
-    /** Whether nobody waits. */
+    /** Returns whether there are no waiters. */
     public boolean isEmpty() {
         return all.isEmpty();
     }
 
-    /** How many wait. */
+    /** The number of waiters. */
     public int size() {
         return all.size();
     }
 
-    /** Bytes of their commands and keys. */
+    /** The total size of the waiters' commands and keys. */
     public long bytes() {
         return bytes;
     }
 
-    /** Has a command wait behind those that wait already; returns its id, which is never used again. */
+    /** Adds a waiter at the end of its queues and returns its ID, which is never reused. */
     public long add(int database, BlockRequest wish) {
         Topic topic = new Topic(wish.kind(), ByteBuffer.wrap(wish.group()));
         List<Key> keys = new ArrayList<>(wish.keys().size());
@@ -179,7 +180,7 @@ public final class Waiters {
         }
     }
 
-    /** It was served. */
+    /** Removes a waiter that was served. */
     public void remove(Waiter waiter) {
         if (all.remove(waiter.id) == null) {
             return;
@@ -206,7 +207,7 @@ public final class Waiters {
         }
     }
 
-    /** It waits no longer; false if it did not. {@link #nextEnded} gives it out. */
+    /** Unblocks a waiter and queues it for {@link #nextEnded}. Returns false if there is no such waiter. */
     public boolean end(long id, End how) {
         Waiter waiter = all.get(id);
         if (waiter == null) {
@@ -217,19 +218,19 @@ public final class Waiters {
         return true;
     }
 
-    /** Those whose time is over wait no longer. */
+    /** Unblocks the waiters that have timed out. */
     public void endDue(long logMillis) {
         while (nextTimeoutMillis() <= logMillis) {
             end(deadlines.first().id, End.TIMEOUT);
         }
     }
 
-    /** When the first one gives up, Long.MAX_VALUE = never. */
+    /** The earliest timeout; Long.MAX_VALUE if there is none. */
     public long nextTimeoutMillis() {
         return deadlines.isEmpty() ? Long.MAX_VALUE : deadlines.first().deadlineMillis;
     }
 
-    /** An entry of this term is about to be applied: nobody waits from an older one. */
+    /** Called before an entry of this term is applied. Unblocks the waiters of older terms. */
     public void beginTerm(long entryTerm) {
         if (term != entryTerm) {
             endAll(End.TERM);
@@ -237,14 +238,14 @@ public final class Waiters {
         }
     }
 
-    /** Nobody waits any longer. */
+    /** Unblocks all waiters. */
     public void endAll(End how) {
         for (Waiter waiter : List.copyOf(all.sequencedValues())) {
             end(waiter.id, how);
         }
     }
 
-    /** Those who wait for a key of these slots are to wait elsewhere. */
+    /** Unblocks the waiters on keys of these slots, so that they can block in the new owner. */
     public void moveAway(BitSet slots) {
         for (Waiter waiter : List.copyOf(all.sequencedValues())) {
             for (Key key : waiter.keys) {
@@ -257,21 +258,21 @@ public final class Waiters {
         }
     }
 
-    /** The next one that stopped waiting, null if all were given out. */
+    /** Removes and returns the next unblocked waiter, or returns null if there is none. */
     public @Nullable Ended nextEnded() {
         return ended.poll();
     }
 
-    // -- keys that change ---------------------------------------------------------------------------------------
+    // -- key changes --------------------------------------------------------------------------------------------
 
-    /** The key is about to change, or has. */
+    /** Records that a key has changed or is about to. */
     void changed(int database, byte[] key, int offset, int length) {
         if (!places.isEmpty() && places.containsKey(new Key(database, ByteBuffer.wrap(key, offset, length)))) {
             touched.add(Key.copyOf(database, key, offset, length));
         }
     }
 
-    /** Any key of the database may have changed. */
+    /** Records that any key of the database may have changed. */
     void changed(int database) {
         for (Key key : places.sequencedKeySet()) {
             if (key.database == database) {
@@ -280,14 +281,14 @@ public final class Waiters {
         }
     }
 
-    /** Any key may serve somebody who was passed over. */
+    /** Marks all keys as touched, so that waiters that were passed over are retried. */
     public void recheckAll() {
         touched.addAll(places.sequencedKeySet());
     }
 
     /**
-     * Notes that a waiter for a consumer group may be served at that time without any write: a pending entry becomes
-     * idle. The time is a hint for the leader, which then proposes {@link #recheckGroups}. It is no part of the
+     * Records that a waiter for a consumer group may be served at that time without any write: a pending entry becomes
+     * idle. The time is a hint for the leader, which then proposes {@link #recheckGroups}. It is not part of the
      * replicated state, and a snapshot needs none, because waiters end with the term of their leader.
      */
     public void recheckAt(long millis) {
@@ -299,12 +300,12 @@ public final class Waiters {
         return all.isEmpty() ? Long.MAX_VALUE : recheckMillis;
     }
 
-    /** The leader has proposed a recheck, and repeats it at that time unless it is applied first. */
+    /** Sets the time at which the leader repeats a proposed recheck, unless that is applied first. */
     public void postponeRecheck(long millis) {
         recheckMillis = millis;
     }
 
-    /** The waiters for consumer groups run again, and those that still wait note their next recheck. */
+    /** Retries the waiters for consumer groups. Those that remain blocked record their next recheck. */
     public void recheckGroups() {
         recheckMillis = Long.MAX_VALUE;
         for (Key key : places.sequencedKeySet()) {
@@ -316,12 +317,12 @@ public final class Waiters {
         }
     }
 
-    /** What the last command has touched serves nobody: it waits itself. */
+    /** Discards the keys that the last command touched, because that command has itself blocked. */
     public void forgetTouched() {
         touched.clear();
     }
 
-    /** A command has run: the keys that it touched are ready if they are what somebody waits for. */
+    /** Called after a command. Marks the touched keys that can serve a waiter as ready. */
     public void markReady(Keyspace keyspace) {
         if (touched.isEmpty()) {
             return;
@@ -336,7 +337,7 @@ public final class Waiters {
         touched.clear();
     }
 
-    /** The next key that is ready, null if none is. */
+    /** Removes and returns the next ready key, or returns null if there is none. */
     public @Nullable Key nextReady() {
         Iterator<Key> first = ready.iterator();
         if (!first.hasNext()) {
@@ -347,27 +348,27 @@ public final class Waiters {
         return key;
     }
 
-    /** For what is waited at a key, as it is now. */
+    /** Returns a copy of the topics that have waiters at a key. */
     public List<Topic> topics(Key key) {
         LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>> topics = places.get(key);
         return topics == null ? List.of() : List.copyOf(topics.sequencedKeySet());
     }
 
-    /** Those who wait at a key for the same, as it is now. */
+    /** Returns a copy of the queue of waiters for a key and topic. */
     public List<Waiter> queue(Key key, Topic topic) {
         LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>> topics = places.get(key);
         LinkedHashMap<Long, Waiter> queue = topics == null ? null : topics.get(topic);
         return queue == null ? List.of() : List.copyOf(queue.sequencedValues());
     }
 
-    /** The first of {@link #queue}, null if nobody waits. */
+    /** The first waiter of {@link #queue}, or null if it is empty. */
     public @Nullable Waiter first(Key key, Topic topic) {
         LinkedHashMap<Topic, LinkedHashMap<Long, Waiter>> topics = places.get(key);
         LinkedHashMap<Long, Waiter> queue = topics == null ? null : topics.get(topic);
         return queue == null ? null : queue.firstEntry().getValue();
     }
 
-    /** Whether what is under the key now may be what is waited for. */
+    /** Returns whether the key's current value may be able to serve the topic. */
     public boolean serves(Keyspace keyspace, Key key, Topic topic) {
         Database database = keyspace.database(key.database);
         byte[] name = key.copy();
@@ -375,9 +376,9 @@ public final class Waiters {
         return topic.kind.isServedBy(ref == Keyspace.MISSING ? null : database.type(ref));
     }
 
-    // -- in a snapshot ------------------------------------------------------------------------------------------
+    // -- snapshots ----------------------------------------------------------------------------------------------
 
-    /** Everything, for a snapshot; empty if nobody ever waited. */
+    /** Encodes the waiters for a snapshot; empty if there has never been one. */
     byte[] toBytes() {
         if (nextId == 1) {
             return new byte[0];
@@ -412,7 +413,7 @@ public final class Waiters {
         }
     }
 
-    /** Takes over what {@link #toBytes} gave; nobody waits here yet. */
+    /** Restores the output of {@link #toBytes} into an empty instance. */
     public void restore(byte[] from) {
         ByteBuffer in = ByteBuffer.wrap(from);
         nextId = in.getLong();

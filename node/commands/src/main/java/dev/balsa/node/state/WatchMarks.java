@@ -11,27 +11,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: EXEC must know whether a key has changed since it was watched, and every replica must find the same,
- * also when it was restored from a snapshot and when the leader that was asked is gone. A value that changed and
- * changed back has changed. Nothing is known of the client: it may disappear without a word.
+ * EXEC must determine whether a key has changed since it was watched. Every replica must reach the same result, even
+ * after a restore from a snapshot or a change of leader. A value that changed and changed back counts as changed. The
+ * group has no information about the client, which may disappear without notice.
  *
- *     WATCH key    a mark is laid under the key, or one that is there is shared     -> its id, which the client keeps
- *     a change     the mark is taken away
- *     EXEC         is the mark with the id still there?  yes: unchanged             the watcher leaves the mark
+ *     WATCH key    puts a mark on the key, or shares the existing mark      -> its id, which the client keeps
+ *     a change     removes the mark
+ *     EXEC         the key is unchanged if the mark with that id exists     the watcher releases the mark
  *
  *     marks   (database, key) -> id | due | watchers | since        in the order of their last WATCH
  *
- * An id is never used twice, so a mark that was taken away and laid again is another one. `due` is the moment at
- * which time alone changes the key (its deadline, or the first of its fields'): removing what is dead is housekeeping
- * of each replica and takes no mark away; that the moment has passed is what counts, by log time.
+ * Ids are never reused, so a mark that is removed and created again is a different mark. `due` is the time at which the
+ * key changes without a write: its expiry time, or the earliest of its fields. Each replica deletes expired data
+ * independently, and that removes no mark; instead, a mark is invalid once log time has reached `due`.
  *
- * A mark whose last watcher left is removed. One whose watchers never said good-bye is dropped after an hour of log
- * time, and the oldest is when there are too many: their EXEC then says nil, which is always safe.
+ * A mark is removed when its last watcher releases it. An abandoned mark is dropped after an hour of log time, and the
+ * oldest mark is dropped when there are too many. EXEC then returns nil, which is always safe.
  *
  *     watch, holds, leave, change: O(1); no marks: one comparison per change; flush and swap: O(marks)
  */
 
-/** Marks under watched keys: part of the replicated state. Owned by the engine thread. */
+/** The marks on watched keys, part of the replicated state. Owned by the engine thread. */
 public final class WatchMarks {
     private static final int MARKS_MAX = 65_536;
     private static final long KEY_BYTES_MAX = 64L << 20;
@@ -42,7 +42,7 @@ public final class WatchMarks {
     private long nextId = 1;
     private long keyBytes;
 
-    /** Equal by content. */
+    /** A key in a database; equal by content. */
     private record Key(int database, ByteBuffer name) {
         byte[] copy() {
             byte[] bytes = new byte[name.remaining()];
@@ -53,7 +53,7 @@ public final class WatchMarks {
 
     private static final class Mark {
         final long id;
-        /** Time alone changes the key at this moment; 0 = never. */
+        /** The time at which expiry changes the key; 0 = never. */
         final long dueMillis;
         long watchers;
         long sinceMillis;
@@ -68,21 +68,21 @@ public final class WatchMarks {
         }
     }
 
-    /** Whether no key is watched. */
+    /** Returns whether no key is watched. */
     public boolean isEmpty() {
         return marks.isEmpty();
     }
 
-    /** How many keys are watched. */
+    /** The number of watched keys. */
     public int size() {
         return marks.size();
     }
 
     /**
-     * One more watcher of a key.
+     * Adds a watcher to a key.
      *
-     * @param dueMillis when time alone will change the key, 0 = never
-     * @return the id that {@link #holds} wants
+     * @param dueMillis the time at which expiry will change the key; 0 = never
+     * @return the ID to pass to {@link #holds}
      */
     public long watch(int database, byte[] key, int offset, int length, long dueMillis, long logMillis) {
         Key place = new Key(database, ByteBuffer.wrap(Arrays.copyOfRange(key, offset, offset + length)));
@@ -98,13 +98,13 @@ public final class WatchMarks {
         return mark.id;
     }
 
-    /** Whether the key has not changed since {@link #watch} gave this id. */
+    /** Returns whether the key is unchanged since {@link #watch} returned this ID. */
     public boolean holds(int database, byte[] key, int offset, int length, long id, long logMillis) {
         Mark mark = marks.get(new Key(database, ByteBuffer.wrap(key, offset, length)));
         return mark != null && mark.id == id && mark.isValid(logMillis);
     }
 
-    /** One watcher less; nothing happens if the mark is gone. */
+    /** Removes one watcher. Has no effect if the mark no longer exists. */
     public void leave(int database, byte[] key, int offset, int length, long id) {
         Key place = new Key(database, ByteBuffer.wrap(key, offset, length));
         Mark mark = marks.get(place);
@@ -113,24 +113,24 @@ public final class WatchMarks {
         }
     }
 
-    /** The key was changed. */
+    /** Removes the mark of a key that has changed. */
     public void changed(int database, byte[] key, int offset, int length) {
         if (!marks.isEmpty()) {
             take(new Key(database, ByteBuffer.wrap(key, offset, length)));
         }
     }
 
-    /** The id that the next mark gets. */
+    /** The ID of the next mark. */
     public long nextId() {
         return nextId;
     }
 
-    /** Ids below this one were given elsewhere, to keys that are here now. */
+    /** Skips the IDs below this one, which another group may have assigned to keys that have migrated here. */
     public void raise(long id) {
         nextId = Math.max(nextId, id);
     }
 
-    /** Keys of these slots are in another group now: who watches them is to hear that they have changed. */
+    /** Removes the marks in slots that have migrated to another group, so that their keys count as changed. */
     public void leave(BitSet slots) {
         for (Key key : List.copyOf(marks.sequencedKeySet())) {
             byte[] name = key.copy();
@@ -140,7 +140,7 @@ public final class WatchMarks {
         }
     }
 
-    /** The keys of a database change all at once, if they are there. */
+    /** Removes the marks of all existing keys of a database. */
     public void changed(int database, Existing existing) {
         Iterator<Map.Entry<Key, Mark>> all = marks.entrySet().iterator();
         while (all.hasNext()) {
@@ -152,7 +152,7 @@ public final class WatchMarks {
         }
     }
 
-    /** Whether a live key is there. */
+    /** Tests whether an unexpired key exists. */
     public interface Existing {
         boolean exists(byte[] key);
     }
@@ -176,9 +176,9 @@ public final class WatchMarks {
         }
     }
 
-    // -- in a snapshot ------------------------------------------------------------------------------------------
+    // -- snapshots ----------------------------------------------------------------------------------------------
 
-    /** Everything, for a snapshot; empty if no key was ever watched. */
+    /** Encodes the marks for a snapshot; empty if no key was ever watched. */
     public byte[] toBytes() {
         if (nextId == 1) {
             return new byte[0];
@@ -193,7 +193,7 @@ public final class WatchMarks {
         return to.array();
     }
 
-    /** Takes over what {@link #toBytes} gave; nothing is watched here yet. */
+    /** Restores the output of {@link #toBytes} into an empty instance. */
     public void restore(byte[] bytes) {
         ByteBuffer from = ByteBuffer.wrap(bytes);
         nextId = from.getLong();

@@ -92,7 +92,7 @@ public final class EntryApplier {
 
     /** Executes the commands of the entry that was begun. */
     public void apply(OutcomeSink sink) {
-        // Not in begin: a read in between selects the newest semantics.
+        // Not done in begin, because a read that runs in between selects the newest semantics.
         scripting.semantics(entry.isAs72(), state.features().contains(Feature.LEVEL_3));
         for (long seed = entry.seed(); ; seed += SEED_STEP) {
             sink.advance(seed);
@@ -150,7 +150,7 @@ public final class EntryApplier {
         writes += keyspace.changeCount() != changes ? 1 : 0;
     }
 
-    /** Looks up and runs the command of a prepared call. Reads, which are in no entry, also come this way. */
+    /** Looks up and runs the command of a prepared call. Reads, which are not in the log, also use this method. */
     public void execute(Call on) {
         Command command = scripting.commands().find(on.args());
         if (command == null) {
@@ -168,14 +168,14 @@ public final class EntryApplier {
         }
     }
 
-    /** Whether the command is a client's write, which a group refuses while it replicates a Redis server. */
+    /** Returns whether the command is a client's write, which a group rejects while it replicates a Redis server. */
     private static boolean changesData(Command command) {
         CommandSpec spec = command.spec();
         boolean internal = InternalCommand.isInternal(spec.name());
         return spec.isWrite() && (!internal || InternalCommand.isExec(spec.name()) || isScriptWrite(spec));
     }
 
-    /** Whether the command runs a script or a function that may write. */
+    /** Returns whether the command runs a script or a function that may write. */
     public static boolean isScriptWrite(CommandSpec spec) {
         return spec.has(CommandFlag.MAY_REPLICATE) && spec.has(CommandFlag.MOVABLEKEYS);
     }

@@ -9,7 +9,7 @@ import dev.balsa.proto.resp.Args;
  * and every other replica discards the outcomes. A sink must not change the replicated state.
  */
 public interface OutcomeSink {
-    /** Why a command of an entry was skipped. */
+    /** The reason a command of an entry was skipped. */
     enum Skip {
         /** The arguments were a part of a long command, or its earlier parts belong to another term. */
         INCOMPLETE,

@@ -12,13 +12,16 @@ import dev.balsa.proto.resp.Args;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rights of users on whose behalf scripts run, by the text that came with the command. Owned by one thread. */
+/**
+ * Parses and caches the ACL permissions of the users that scripts run as, keyed by the rule text sent with the command.
+ * Owned by one thread.
+ */
 public final class UserRights {
     private static final CommandIndex INDEX =
             new CommandIndex(Commands.TABLE.all().stream().map(Command::spec).toList());
     private static final int KEPT_MAX = 64;
 
-    /** Hears what is denied. */
+    /** Listener for ACL denials. */
     public interface Listener {
         void denied(Denial.Reason reason, String object, String user);
     }
@@ -29,7 +32,7 @@ public final class UserRights {
 
     private record Key(String user, String rights) {}
 
-    /** Nobody hears. */
+    /** Creates an instance without a listener. */
     public UserRights() {
         this((reason, object, user) -> {});
     }
@@ -38,7 +41,10 @@ public final class UserRights {
         this.listener = listener;
     }
 
-    /** The rights that a frontend wrote down with {@link User#rights}; none if they cannot be read. */
+    /**
+     * Returns the permissions that a frontend serialized with {@link User#rights}. Malformed text grants no
+     * permissions.
+     */
     public Scripting.Rights of(String user, String rights) {
         Key key = new Key(user, rights);
         Scripting.Rights checked = known.get(key);

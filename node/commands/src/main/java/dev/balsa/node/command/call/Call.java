@@ -19,14 +19,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of a command: what it is given and where its reply goes. A command does not know whether it came from
+ * One execution of a command: its input and the destination of its reply. A command does not know whether it came from
  * the log or is a read. Reused; owned by the group's engine thread.
  */
 public final class Call {
-    /** About so much of a long reply is made in one turn of the loop: well under a millisecond. */
+    /**
+     * Approximate size of the part of a long reply written per event loop iteration: well under a millisecond of work.
+     */
     static final int SLICE_BYTES = 16 << 10;
 
-    /** So few elements are replied at once, however long they are: most ranges of large values are short. */
+    /**
+     * Up to this many elements are written without slicing, whatever their size. Most ranges of large values are short.
+     */
     public static final int DIRECT_MAX = 64;
 
     private final ReplicaState state;
@@ -70,7 +74,7 @@ public final class Call {
         return this;
     }
 
-    /** The command does more with the key in an argument than its row says: another event. */
+    /** Records an event for the key in an argument, in addition to those that the command's row declares. */
     public void also(char eventClass, String event, int argument) {
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
@@ -78,7 +82,7 @@ public final class Call {
         }
     }
 
-    /** Where the command may state its effect on the change stream. */
+    /** Returns the receiver to which the command may report its effect on the change stream. */
     public Rewrite rewrite() {
         return rewrite;
     }
@@ -92,12 +96,15 @@ public final class Call {
         return context.isLevel3();
     }
 
-    /** Whether the command repeats one that another server ran: in a migration, or from an append-only file. */
+    /**
+     * Returns whether the command is a replay of one that another server ran, in a migration or from an append-only
+     * file.
+     */
     public boolean isReplay() {
         return !isPast(nowMillis());
     }
 
-    /** All keys are as they were: no event, whatever the command's row says. */
+    /** Suppresses the events that the command's row declares, because no key has effectively changed. */
     public void quiet() {
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
@@ -105,7 +112,9 @@ public final class Call {
         }
     }
 
-    /** The keys that the command changes are looked for as a read does: one that is not there is a miss. */
+    /**
+     * Treats the lookups of the keys that the command writes as reads, so that a missing key raises a keymiss event.
+     */
     public void looksUp() {
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
@@ -113,18 +122,18 @@ public final class Call {
         }
     }
 
-    /** In the execution that {@link #next} has prepared, a blocking command may wait. */
+    /** Allows a blocking command to block in the execution that {@link #next} has prepared. */
     public Call mayWait() {
         mayWait = true;
         return this;
     }
 
-    /** What the command is to wait for: then it has written no reply. Null if it has written one. */
+    /** Returns the request of a command that blocked without a reply, or null if the command wrote a reply. */
     public Waiters.@Nullable BlockRequest blockRequest() {
         return blockRequest;
     }
 
-    /** It has failed: there is nothing to wait for, and no rest of a reply. */
+    /** Discards the block request and the remainder of the reply after the command has failed. */
     void waitsNot() {
         blockRequest = null;
         SlicedReply left = takeRest();
@@ -134,12 +143,12 @@ public final class Call {
     }
 
     /**
-     * Has the command wait for the keys in arguments {@code [from, to)}. False if it may not: then it replies what it
-     * would after its time is over.
+     * Blocks the command on the keys in arguments {@code [from, to)}. Returns false if blocking is not allowed; the
+     * command then replies as it would on timeout.
      *
-     * @param group names the queue within a consumer group; empty if there is none
-     * @param timeoutMillis 0 = without end
-     * @param again the command as it is to run again
+     * @param group identifies the queue within a consumer group; empty if there is none
+     * @param timeoutMillis 0 means no timeout
+     * @param again the command to run when it is unblocked
      */
     public boolean waits(Waiters.Kind kind, int from, int to, byte[] group, long timeoutMillis, Args again) {
         if (!mayWait) {
@@ -159,7 +168,7 @@ public final class Call {
         return true;
     }
 
-    /** As the other, without a group and as it was sent. */
+    /** Blocks the command without a consumer group. It is retried with its original arguments. */
     public boolean waits(Waiters.Kind kind, int from, int to, long timeoutMillis) {
         return waits(kind, from, to, new byte[0], timeoutMillis, args);
     }
@@ -169,29 +178,29 @@ public final class Call {
     }
 
     /**
-     * In the execution that {@link #next} has prepared, a long reply may be left to be finished later: {@link
-     * #takeRest}.
+     * Sets whether the execution that {@link #next} has prepared may leave a long reply unfinished; see
+     * {@link #takeRest}.
      */
     public Call sliced(boolean may) {
         sliced = may;
         return this;
     }
 
-    /** What is left of the reply, or null if it is complete. Taken once; the taker closes it. */
+    /** Returns the remainder of the reply, once, or null if the reply is complete. The caller must close it. */
     public @Nullable SlicedReply takeRest() {
         SlicedReply left = rest;
         rest = null;
         return left;
     }
 
-    /** Takes an element out of a collection; false if it was not there. */
+    /** Removes an element from a collection; returns false if it was absent. */
     public interface Removal {
         public boolean remove(byte[] array, int offset, int length);
     }
 
     /**
-     * Removes the elements that follow the key from its collection, as long as that exists, and replies how many there
-     * were.
+     * Removes the elements listed after the key from its collection, as long as the collection exists, and replies with
+     * the number removed.
      */
     public void replyRemoved(BooleanSupplier exists, Removal removal) {
         int removed = 0;
@@ -201,7 +210,7 @@ public final class Call {
         reply.integer(removed);
     }
 
-    /** Replies the elements of the large value behind {@code ref}, now or, where that is wanted, in slices. */
+    /** Replies with the elements of the large value at {@code ref}, in slices if slicing is enabled. */
     public void reply(int ref, SlicedReply.Slices elements) {
         if (!sliced) {
             boolean more = true;
@@ -217,12 +226,12 @@ public final class Call {
         return reply;
     }
 
-    /** An execution of other words in its place. */
+    /** Returns a call that runs other arguments in place of this one. */
     public Call with(Args words) {
         return new Call(state, words, reply, context).touches(touches).next(databaseIndex, seed);
     }
 
-    /** What it reaches beside the keyspace. */
+    /** Returns the command's environment apart from the keyspace. */
     public CommandContext context() {
         return context;
     }
@@ -240,7 +249,7 @@ public final class Call {
         return keyspace.database(databaseIndex);
     }
 
-    /** Sorted sets of this keyspace, one at a time. */
+    /** Returns the accessor for the sorted sets of this keyspace. It opens one set at a time. */
     public SortedSets sortedSets() {
         if (sortedSets == null) {
             sortedSets = new SortedSets(keyspace);
@@ -257,24 +266,24 @@ public final class Call {
         return keyspace.nowMillis();
     }
 
-    /** Whether a deadline that is given now has passed already. */
+    /** Returns whether an expiry time set by this command is already in the past. */
     public boolean isPast(long deadlineMillis) {
         return keyspace.isPast(deadlineMillis);
     }
 
-    /** The source of all chance in this execution; the same on every replica. */
+    /** The seed of all randomness in this execution; the same on every replica. */
     public long seed() {
         return seed;
     }
 
-    /** Room for a short text on its way into the reply. */
+    /** A scratch buffer for formatting a short part of the reply. */
     public byte[] scratch() {
         return scratch;
     }
 
-    // -- what most commands do with an argument -------------------------------------------------------------------
+    // -- common operations on arguments ---------------------------------------------------------------------------
 
-    /** Reference of the key that argument {@code i} names, or {@link Keyspace#MISSING}; notes an access. */
+    /** Returns the reference of the key in argument {@code i}, or {@link Keyspace#MISSING}. Records an access. */
     public int find(int i) {
         Database db = db();
         int ref = db.find(args.array(), args.offset(i), args.length(i));
@@ -289,15 +298,15 @@ public final class Call {
         return ref;
     }
 
-    /** Whether looking for a key notes an access, until this is called again: not for clients with NO-TOUCH. */
+    /** Sets whether subsequent lookups record an access. False for clients with NO-TOUCH. */
     public Call touches(boolean notes) {
         touches = notes;
         return this;
     }
 
     /**
-     * As {@link #find}, of a value of one type. {@link Keyspace#MISSING} after a reply: 0 where there is no key, or the
-     * error of Redis where it holds another type.
+     * Like {@link #find}, for a value of one type. Returns {@link Keyspace#MISSING} after replying 0 if the key does
+     * not exist, or WRONGTYPE if it holds another type.
      */
     public int findOrZero(int i, ValueType type) {
         int ref = find(i);
@@ -308,7 +317,7 @@ public final class Call {
         return replyIfWrongType(ref, type) ? Keyspace.MISSING : ref;
     }
 
-    /** As {@link #find}, without noting an access. */
+    /** Like {@link #find}, without recording an access. */
     public int peek(int i) {
         int ref = db().find(args.array(), args.offset(i), args.length(i));
         if (ref == Keyspace.MISSING) {
@@ -319,22 +328,22 @@ public final class Call {
         return ref;
     }
 
-    /** How many keys this and earlier executions have looked for and found. */
+    /** The cumulative number of key lookups that were hits. */
     public long found() {
         return found;
     }
 
-    /** How many keys this and earlier executions have looked for in vain. */
+    /** The cumulative number of key lookups that were misses. */
     public long missed() {
         return missed;
     }
 
-    /** Opens the list under the key that argument {@code i} names; {@code ref} is its reference or MISSING. */
+    /** Opens the list at the key in argument {@code i}; {@code ref} is its reference or MISSING. */
     public Lists list(int i, int ref) {
         return lists.open(db(), args.array(), args.offset(i), args.length(i), ref);
     }
 
-    /** Replies an element of a packed value. */
+    /** Replies with an element of a listpack. */
     public void reply(Listpack pack, long p) {
         if (pack.isInteger(p)) {
             reply.bulk(pack.integer(p));
@@ -343,17 +352,17 @@ public final class Call {
         }
     }
 
-    /** Removes the key that argument {@code i} names; false if there is none. */
+    /** Removes the key in argument {@code i}; returns false if it does not exist. */
     public boolean remove(int i) {
         return db().remove(args.array(), args.offset(i), args.length(i));
     }
 
-    /** Replies the error of Redis and answers true, if the value behind {@code ref} is no string. */
+    /** Replies WRONGTYPE and returns true if the value at {@code ref} is not a string. */
     public boolean replyIfWrongType(int ref) {
         return replyIfWrongType(ref, ValueType.STRING);
     }
 
-    /** Replies the error of Redis and answers true, if the value behind {@code ref} is of another type. */
+    /** Replies WRONGTYPE and returns true if the value at {@code ref} is of another type. */
     public boolean replyIfWrongType(int ref, ValueType type) {
         if (db().type(ref) == type) {
             return false;
@@ -363,7 +372,7 @@ public final class Call {
     }
 
     /**
-     * Reads argument {@code i} as an integer into {@link #number()}, or replies the error of Redis and answers false.
+     * Parses argument {@code i} as an integer into {@link #number()}, or replies with Redis' error and returns false.
      */
     public boolean readsInteger(int i) {
         return readsInteger(i, CommandError.NOT_AN_INTEGER);
@@ -378,7 +387,7 @@ public final class Call {
         return true;
     }
 
-    /** As {@link #readsInteger}, for 32-bit integers. */
+    /** Like {@link #readsInteger}, for 32-bit integers. */
     public boolean readsInt(int i) {
         if (!readsInteger(i)) {
             return false;
@@ -391,9 +400,9 @@ public final class Call {
     }
 
     /**
-     * As {@link #readsInteger}, for integers between two bounds.
+     * Like {@link #readsInteger}, for integers between two bounds.
      *
-     * @param error what to reply whatever is wrong, or null for the errors of Redis
+     * @param error the reply for any invalid argument, or null for Redis' default errors
      */
     public boolean readsRange(int i, long least, long most, @Nullable String error) {
         if (!readsInteger(i, error == null ? CommandError.NOT_AN_INTEGER : error)) {
@@ -406,7 +415,7 @@ public final class Call {
         return true;
     }
 
-    /** Reads arguments {@code i} and {@code i + 1} as integers: {@link #start()} and {@link #number()}. */
+    /** Parses arguments {@code i} and {@code i + 1} as integers into {@link #start()} and {@link #number()}. */
     public boolean readsStartAndStop(int i) {
         if (!readsInteger(i)) {
             return false;
@@ -415,22 +424,22 @@ public final class Call {
         return readsInteger(i + 1);
     }
 
-    /** The first of what {@link #readsStartAndStop} read. */
+    /** The first of the two integers that {@link #readsStartAndStop} parsed. */
     public long start() {
         return start;
     }
 
-    /** What was read last. */
+    /** The integer parsed last. */
     public long number() {
         return number;
     }
 
-    /** Leaves what was read in a way of its own for {@link #number()}. */
+    /** Stores the result of a custom parser for {@link #number()}. */
     public void number(long value) {
         number = value;
     }
 
-    /** The text of a sum, or null after replying the error of Redis: it is infinite. */
+    /** Returns the sum as text, or null after replying with Redis' error if the sum is infinite. */
     public byte @Nullable [] sum(LongDouble value, LongDouble increment) {
         LongDouble sum = value.plus(increment);
         if (sum.isInfinite()) {
@@ -440,7 +449,7 @@ public final class Call {
         return sum.text().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Argument {@code i} as C sees it in a format: up to its first zero byte. */
+    /** Returns argument {@code i} up to its first zero byte, as a C format string would print it. */
     public String cText(int i) {
         String text = args.text(i);
         int zero = text.indexOf('\0');

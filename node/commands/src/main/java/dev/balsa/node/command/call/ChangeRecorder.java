@@ -1,7 +1,7 @@
 package dev.balsa.node.command.call;
 
-/** Notes what commands do to keys, for those who follow from outside. Owned by the engine thread. */
+/** Records the effects of commands on keys for external consumers of the change stream. Owned by the engine thread. */
 public interface ChangeRecorder {
-    /** Has the command run on the call, once. */
+    /** Runs the command on the call exactly once. */
     void run(Command command, Call call);
 }

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of the command table. Immutable.
  *
- * @param word the name in upper case; of a subcommand the part behind the bar
- * @param body runs against a keyspace; {@link #ELSEWHERE} for commands that the frontend or the node's
- *     administration serves
- * @param subcommands empty for a command that is no container; {@code spec.subcommands()} with their bodies
- * @param refusal the error line (without the minus) of a command that is never carried out, else null
- * @param events what it announces (keyspace notifications)
- * @param export how it is written into an appendonly file for redis-server
+ * @param word the name in upper case; for a subcommand, the part after the bar
+ * @param body runs against a keyspace; {@link #ELSEWHERE} for commands that the frontend or the node's admin backend
+ *     serves
+ * @param subcommands {@code spec.subcommands()} with their bodies; empty unless the command is a container
+ * @param refusal the error line (without the minus) of an unsupported command, otherwise null
+ * @param events the keyspace notifications that it emits
+ * @param export the form in which it is written to an append-only file for redis-server
  * @param runsScript whether it runs a script or a function
- * @param requires what all members must support before the command enters the log
+ * @param requires the feature that all members must support before the command enters the log
  */
 public record Command(
         CommandSpec spec, String word, Body body, List<Command> subcommands, @Nullable String refusal,
         KeyspaceEvents.Rule events, Export export, boolean runsScript, @Nullable Feature requires) {
-    /** Runs it; what it does to keys is told to those who want to know. */
+    /** Runs the command, and reports its changes to the recorder and as keyspace notifications. */
     public void run(Call call) {
         ChangeRecorder recorder = call.context().recorder();
         if (recorder == null) {
@@ -33,12 +33,12 @@ public record Command(
         KeyspaceEvents.publish(call, this);
     }
 
-    /** Whether it runs a script or a function that may write. */
+    /** Returns whether the command runs a script or a function that may write. */
     public boolean writesByScript() {
         return runsScript && spec.isWrite();
     }
 
-    /** Whether it is a client's command that changes whole databases, scripts or functions. */
+    /** Returns whether this is a client command that changes whole databases, scripts or functions. */
     public boolean writesWithoutKeys() {
         return spec.isWrite() && spec.keySpecs().isEmpty() && !InternalCommand.isInternal(spec.name());
     }
@@ -47,7 +47,7 @@ public record Command(
     public static final Body ELSEWHERE =
             call -> call.reply().error("ERR '" + call.args().text(0) + "' is not run against a keyspace");
 
-    /** Whether the frontend or the node's administration serves or refuses the command. */
+    /** Returns whether the frontend or the node's admin backend serves or rejects the command. */
     public boolean isServedElsewhere() {
         return body.equals(ELSEWHERE);
     }

@@ -2,29 +2,30 @@ package dev.balsa.node.command.call;
 
 import org.jspecify.annotations.Nullable;
 
-/** What commands reach beside the keyspace. */
+/** The environment of a command apart from the keyspace. */
 public interface CommandContext {
-    /** The commands that a command may run in its turn: a script, a transaction. */
+    /** The commands that a script or a transaction may run. */
     CommandTable commands();
 
-    /** Whether a script calls the command in execution. */
+    /** Returns whether the current command was called by a script. */
     boolean inScript();
 
     /**
-     * Whether commands have the effects of Redis 7.2 throughout. Entries of an older version are without some: nodes of
-     * that version may have to apply them, too, and replicas must stay the same.
+     * Returns whether commands have the full semantics of Redis 7.2. Entries written at an older cluster version lack
+     * some of them, because nodes of an older release may also apply those entries and replicas must stay identical.
      */
     boolean isAs72();
 
     /**
-     * Whether the commands, options and formats of Redis 8.8 and Valkey 9.1 are available. Below cluster level 3 a
-     * command must behave exactly as in the previous release, errors included, because a script can store them.
+     * Returns whether the commands, options and formats of Redis 8.8 and Valkey 9.1 are available. Below cluster
+     * version 3 a command must behave exactly as in the previous release, errors included, because a script can store
+     * them.
      */
     boolean isLevel3();
 
-    /** Whether the slot is one of this group's; the same on each replica. */
+    /** Returns whether this group owns the slot. The result is the same on every replica. */
     boolean owns(int slot);
 
-    /** Who notes what commands do; null: nobody. */
+    /** The recorder of command effects, or null if there is none. */
     @Nullable ChangeRecorder recorder();
 }

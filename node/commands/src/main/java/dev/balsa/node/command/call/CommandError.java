@@ -2,7 +2,7 @@ package dev.balsa.node.command.call;
 
 import java.util.Locale;
 
-/** The error lines of Redis 7.2, to the byte and without the leading minus. Immutable. */
+/** The error lines of Redis 7.2, byte for byte, without the leading minus. Immutable. */
 public final class CommandError {
     public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
     public static final String SYNTAX = "ERR syntax error";
@@ -88,7 +88,7 @@ public final class CommandError {
 
     private CommandError() {}
 
-    /** An integer that is not between two bounds. */
+    /** The error for an integer outside two bounds. */
     public static String outOfRange(long least, long most) {
         return "ERR value is out of range, value must between " + least + " and " + most;
     }
@@ -98,22 +98,22 @@ public final class CommandError {
         return "ERR wrong number of arguments for '" + name + "' command";
     }
 
-    /** An integer that is not within bounds, both included. */
+    /** The error for an integer outside inclusive bounds. */
     public static String range(long least, long most) {
         return "ERR value is out of range, value must between " + least + " and " + most;
     }
 
-    /** A deadline that is not positive, or that no 64-bit number of milliseconds holds. */
+    /** The error for an expiry time that is not positive or overflows a 64-bit number of milliseconds. */
     public static String expireTime(String name) {
         return "ERR invalid expire time in '" + name + "' command";
     }
 
-    /** An option that EXPIRE and its like do not know. */
+    /** The error for an unknown option of EXPIRE and related commands. */
     public static String unsupportedOption(String option) {
         return "ERR Unsupported option " + option;
     }
 
-    /** A container that has no such subcommand; {@code container} is shown in upper case. */
+    /** The error for an unknown subcommand; {@code container} is shown in upper case. */
     public static String unknownSubcommand(String given, String container) {
         String shown = given.length() > 128 ? given.substring(0, 128) : given;
         return "ERR unknown subcommand '" + shown + "'. Try " + container.toUpperCase(Locale.ROOT) + " HELP.";

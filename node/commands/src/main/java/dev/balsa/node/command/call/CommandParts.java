@@ -7,11 +7,11 @@ import dev.balsa.proto.resp.RespArrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link LongCommand} comes in entries of the log: the words that no client may send and that are no commands
- * of the table.
+ * The encoding of a {@link LongCommand} in log entries. Clients cannot send these commands, and they are not in the
+ * command table.
  *
  * <pre>
- *   BALSA PART id total offset bytes      offset 0 begins a new one
+ *   BALSA PART id total offset bytes      offset 0 starts a new command
  *   BALSA RUN id
  * </pre>
  *
@@ -21,10 +21,10 @@ public final class CommandParts {
     private CommandParts() {}
 
     /**
-     * Takes a command of an entry that may hold parts.
+     * Processes a command of an entry that may contain parts.
      *
-     * @return true: {@code args} is to be run, and is the long command where that was asked for; false: it was a
-     *     part, or what is to be run is not there, because the leader changed in between
+     * @return true if {@code args} is to be run; for BALSA RUN it then holds the reassembled command. False if the
+     *     command was a part, or if the parts are missing because the leader changed in between.
      */
     public static boolean take(LongCommand state, Args args) {
         if (args.count() < 3 || !args.is(0, InternalCommand.CONTAINER)) {
@@ -47,12 +47,12 @@ public final class CommandParts {
             return false;
         }
         if (RespArrays.decode(text.array(), text.start(), text.start() + text.length(), args) != text.length()) {
-            throw new IllegalStateException("what came in parts is no command");
+            throw new IllegalStateException("the reassembled parts are not a valid command");
         }
         return true;
     }
 
-    /** The command that runs what has come in parts. */
+    /** Returns the command that runs the reassembled parts. */
     public static Args lastWord(long id) {
         return InternalCommand.RUN_PARTS.args(id);
     }

@@ -14,8 +14,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which slots a command needs, and whether a group may run it: it must hold them all, and none may be locked. Only
- * asked once slots have moved, or while some are locked. The same on every replica; stateless.
+ * Determines the slots that a command needs and whether a group may run it: the group must hold them all, and none may
+ * be locked. Consulted only after slots have migrated or while some are locked. Deterministic and stateless.
  */
 public final class CommandSlots {
     /** The group runs the command. */
@@ -23,18 +23,18 @@ public final class CommandSlots {
 
     private CommandSlots() {}
 
-    /** Hears which slots a command needs. */
+    /** Receives the slots that a command needs. */
     public interface Sink {
-        /** One that has keys of the command. */
+        /** The slot contains keys of the command. */
         void slot(int slot);
 
-        /** Any: it empties databases, or has them change places. */
+        /** The command needs every slot because it flushes or swaps databases. */
         void emptied();
 
         /**
-         * Any: it goes through all keys.
+         * The command needs every slot because it iterates over all keys.
          *
-         * @param slot where it goes on; -1: it begins
+         * @param slot the slot at which the iteration resumes, or -1 if it starts
          */
         void read(int slot);
 
@@ -42,7 +42,9 @@ public final class CommandSlots {
         default void requiresUnlocked(int slot) {}
     }
 
-    /** {@link #HERE}, or a slot that the group does not hold: leaving, away, or not here yet. */
+    /**
+     * Returns {@link #HERE}, or a slot that the group does not hold because it is outgoing, gone or not yet imported.
+     */
     public static int missing(CommandTable commands, Args args, SlotStates slots) {
         Missing first = new Missing(slots);
         find(commands, args, first);
@@ -60,16 +62,16 @@ public final class CommandSlots {
     }
 
     /**
-     * As {@link #missing} and {@link #lockedSlot}, for a command of an entry.
+     * Combines {@link #missing} and {@link #lockedSlot} for a command of a log entry.
      *
-     * @param version of the slots that the leader has looked at
+     * @param version the version of the slot states that the leader checked the command against
      */
     public static int barred(CommandTable commands, Args args, ReplicaState state, int version) {
         int slot = version == state.slots().version() ? HERE : missing(commands, args, state.slots());
         return slot == HERE ? lockedSlot(commands, args, state.transactions()) : slot;
     }
 
-    /** Tells all slots that a command needs. */
+    /** Reports every slot that a command needs to the sink. */
     public static void find(CommandTable commands, Args args, Sink to) {
         Command command = commands.find(args);
         if (command == null) {
@@ -98,13 +100,13 @@ public final class CommandSlots {
     }
 
     private static void ofCommand(Command command, Args args, Sink to) {
-        // Keys of a malformed command mean nothing: it answers with its error wherever it is.
+        // The keys of a malformed command are irrelevant: every group replies with the same error.
         if (SpecTable.keys(command.spec(), args, _ -> {}) > 0) {
             SpecTable.keys(command.spec(), args, i -> to.slot(Slots.slot(args, i)));
         }
     }
 
-    /** A pattern may lead to any key. */
+    /** A BY or GET pattern may refer to any key. */
     private static void ofSort(Command command, Args args, Sink to) {
         ofCommand(command, args, to);
         for (int i = 3; i < args.count(); i++) {
@@ -123,7 +125,7 @@ public final class CommandSlots {
     private static void ofTransaction(CommandTable commands, Args args, Sink to) {
         Transaction transaction = new Transaction();
         if (transaction.open(args, Integer.MAX_VALUE)) {
-            // The mark of a locked key still holds when another group has changed the key.
+            // The watch mark of a locked key does not yet reflect a change made by another group.
             transaction.watchedKeys(at -> to.requiresUnlocked(Slots.slot(args, at)));
             Args inner = new Args();
             while (transaction.next(inner)) {
@@ -144,7 +146,7 @@ public final class CommandSlots {
         }
     }
 
-    /** Those of the command inside that this group holds itself. */
+    /** Reports the slots of the wrapped command, except for those of remote keys. */
     private static void ofCommit(CommandTable commands, Args args, Sink to) {
         CommitRequest commitRequest;
         try {
@@ -185,7 +187,7 @@ public final class CommandSlots {
             try {
                 Slots.parse(args.text(5)).stream().forEach(to::requiresUnlocked);
             } catch (IllegalArgumentException malformed) {
-                // It is refused when it runs.
+                // The command is rejected when it runs.
                 return;
             }
         }
@@ -204,7 +206,7 @@ public final class CommandSlots {
             slot = slot != HERE || slots.holds(needed) ? slot : needed;
         }
 
-        /** What is on its way keeps its keys until it is known whose they are. */
+        /** Outgoing slots keep their keys until their owner is decided. */
         @Override
         public void emptied() {
             SlotStates.@Nullable Outgoing leaving = slots.outgoing();

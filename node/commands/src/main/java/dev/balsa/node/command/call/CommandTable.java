@@ -15,7 +15,7 @@ public final class CommandTable {
     private final SpecTable specs;
     private final @Nullable CommandTable belowLevel3;
 
-    /** @param families the tables of the families, one after the other */
+    /** @param families the tables of the command families, in order */
     public CommandTable(List<List<Command>> families) {
         all = families.stream().flatMap(List::stream).toList();
         specs = new SpecTable(all.stream().map(Command::spec).toList());
@@ -23,7 +23,7 @@ public final class CommandTable {
         belowLevel3 = older.size() == all.size() ? null : new CommandTable(List.of(older));
     }
 
-    /** Returns the table without the commands that need cluster level 3. */
+    /** Returns the table without the commands that need cluster version 3. */
     public CommandTable belowLevel3() {
         return belowLevel3 == null ? this : belowLevel3;
     }
@@ -33,14 +33,15 @@ public final class CommandTable {
         return all;
     }
 
-    /** What is known of every command, in the order of {@link #all}: for the frontend's lookups and for COMMAND. */
+    /** The specifications of all commands in the order of {@link #all}, for the frontend's lookups and for COMMAND. */
     public SpecTable specs() {
         return specs;
     }
 
     /**
-     * The command that the request names, whatever its case: of a container the subcommand that argument 1 names.
-     * Null for an unknown command or subcommand; the container itself if there is no argument 1. Allocates nothing.
+     * Returns the command that the request names, ignoring case. For a container, returns the subcommand in argument 1,
+     * or the container itself if there is no argument 1. Returns null for an unknown command or subcommand. Does not
+     * allocate.
      */
     public @Nullable Command find(Args args) {
         int index = specs.indexOf(args);
@@ -51,13 +52,15 @@ public final class CommandTable {
         return command.subcommands().isEmpty() || args.count() == 1 ? command : subcommand(command, args);
     }
 
-    /** The error line (without the minus) for a request whose command is known but never carried out, else null. */
+    /**
+     * Returns the error line (without the minus) if the request names a known but unsupported command, otherwise null.
+     */
     public @Nullable String refusal(Args args) {
         Command command = find(args);
         return command == null ? null : command.refusal();
     }
 
-    /** Replies what {@code <container> HELP} shows: the subcommands of the table, each with its summary. */
+    /** Writes the reply to {@code <container> HELP}: the subcommands in the table, each with its summary. */
     public void help(String container, RespWriter reply) {
         CommandSpec command = specs.find(container);
         if (command == null) {
@@ -66,7 +69,7 @@ public final class CommandTable {
         help(container, command.subcommands(), reply);
     }
 
-    /** As the other, for a container that has these. */
+    /** Writes the reply to {@code <container> HELP} for the given subcommands. */
     public static void help(String container, List<CommandSpec> subcommands, RespWriter reply) {
         reply.array(1 + 2L * subcommands.size());
         reply.simple(container.toUpperCase(Locale.ROOT) + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");

@@ -10,14 +10,14 @@ import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A condition on the present value of a string, as SET and DELEX take it since Redis 8.4. Stateless. */
+/** A condition on the current value of a string, as accepted by SET and DELEX since Redis 8.4. Stateless. */
 public enum Comparison {
     IFEQ(false, true),
     IFNE(false, false),
     IFDEQ(true, true),
     IFDNE(true, false);
 
-    /** Digits of a digest. */
+    /** The number of hexadecimal digits in a digest. */
     private static final int DIGEST_LENGTH = 16;
 
     private static final Comparison[] ALL = values();
@@ -40,9 +40,9 @@ public enum Comparison {
         return null;
     }
 
-    /** Replies the error of Redis and answers true, if argument {@code at} is no digest where one is needed. */
+    /** Replies with Redis' error and returns true if a digest is required and argument {@code at} is not one. */
     public boolean refusesOperand(Call call, int at) {
-        // As in Redis only the length is looked at: other characters are a digest that nothing has.
+        // As in Redis, only the length is checked. A digest with other characters never matches.
         if (!byDigest || call.args().length(at) == DIGEST_LENGTH) {
             return false;
         }
@@ -50,7 +50,7 @@ public enum Comparison {
         return true;
     }
 
-    /** Whether the string behind {@code ref} satisfies this; a missing one is unequal to everything. */
+    /** Returns whether the string at {@code ref} satisfies the condition. A missing key is unequal to everything. */
     public boolean holds(Call call, int ref, int at) {
         return equal == (ref != MISSING && (byDigest ? sameDigest(call, ref, at) : sameBytes(call, ref, at)));
     }

@@ -11,8 +11,8 @@ import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What HSCAN, SSCAN and ZSCAN have in common: cursor, key, options, the reply. Until {@link #end} the command writes
- * the elements that {@link #matches} and counts them by {@link #wrote}. One object serves one call.
+ * The common part of HSCAN, SSCAN and ZSCAN: cursor, key, options and reply. The command writes the elements accepted
+ * by {@link #matches}, counts them with {@link #wrote}, and finally calls {@link #end}. One instance serves one call.
  */
 public final class ElementScan {
     private static final int DEFAULT_COUNT = 10;
@@ -35,8 +35,8 @@ public final class ElementScan {
     }
 
     /**
-     * Reads the cursor, argument 2, finds the key, reads the options, and begins the reply; null if there was an error
-     * or nothing under the key, which is replied then.
+     * Parses the cursor in argument 2, looks up the key, parses the options and starts the reply. Returns null, with
+     * the reply complete, on an error or if the key does not exist.
      */
     public static @Nullable ElementScan of(Call call, ValueType type) {
         if (!Scan.isCursor(call.args(), 2)) {
@@ -52,7 +52,7 @@ public final class ElementScan {
         return !call.replyIfWrongType(scan.ref, type) && scan.readsOptions(type) ? scan : null;
     }
 
-    /** Reads the options from argument 3 on, or replies the error of Redis and answers false. */
+    /** Parses the options from argument 3 on, or replies with Redis' error and returns false. */
     private boolean readsOptions(ValueType type) {
         Args args = call.args();
         for (int i = 3; i < args.count(); i++) {
@@ -76,7 +76,7 @@ public final class ElementScan {
         return true;
     }
 
-    /** What the key holds. */
+    /** The reference of the key. */
     public int ref() {
         return ref;
     }
@@ -85,17 +85,17 @@ public final class ElementScan {
         return cursor;
     }
 
-    /** How many elements to visit at least. */
+    /** The minimum number of elements to visit. */
     public int count() {
         return count;
     }
 
-    /** Whether a hash's values, or a sorted set's scores, are wanted. */
+    /** Returns whether the reply includes the values of a hash or the scores of a sorted set. */
     public boolean values() {
         return values;
     }
 
-    /** Whether an element is to be replied. */
+    /** Returns whether an element matches the pattern. */
     public boolean matches(StringView name) {
         if (patternAt == ANY) {
             return true;
@@ -109,7 +109,7 @@ public final class ElementScan {
         return Glob.matches(args.array(), from, from + args.length(patternAt), text, 0, length);
     }
 
-    /** Notes that {@code strings} strings were written. */
+    /** Records that {@code strings} strings were written. */
     public void wrote(int strings) {
         written += strings;
     }

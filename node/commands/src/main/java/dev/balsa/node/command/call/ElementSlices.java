@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The members of a large set, or the live fields and values of a large hash, in the order of SCAN. */
 public final class ElementSlices implements SlicedReply.Slices {
-    /** Elements visited in one step: by this many a slice may be longer than was asked for. */
+    /** The number of elements visited per step. A slice may exceed the requested size by this many elements. */
     private static final int STEP = 64;
 
     private final HashTable table;
@@ -24,8 +24,8 @@ public final class ElementSlices implements SlicedReply.Slices {
 
     /**
      * @param of a set or a hash
-     * @param nowMillis fields that die until then are dead
-     * @param values whether a hash's values are to be replied
+     * @param nowMillis fields that expire at or before this time are skipped
+     * @param values whether the reply includes the values of a hash
      */
     public ElementSlices(LargeValue of, long nowMillis, boolean names, boolean values) {
         hash = of instanceof LargeHash fields ? fields : null;

@@ -6,27 +6,28 @@ import dev.balsa.node.engine.memory.OutOfSpaceException;
 import java.io.UncheckedIOException;
 
 /*
- * What stands in the log must be applicable: an exception that ended a replica would end all of them, and again at each
- * start. So it becomes a reply, the same one everywhere, and so does what it leaves behind:
+ * Every log entry must be applicable: an exception that stopped one replica would stop all of them, and again at each
+ * restart. An exception therefore becomes an error reply. The reply and the resulting state are the same on all
+ * replicas:
  *
- *     thrown by                     is a function of      what becomes of it
- *     code of a command             entry and state       the reply "internal error"; what the command has changed
- *                                                         stays, and its keys are made whole (Mending)
- *     ... that a script calls       entry and state       the same, and ends the script
- *     no memory (OutOfSpace,        this replica          passes: the replica stops, and applies the entry after its
- *     OutOfMemoryError), no stack                         next start; the others have done it
- *     a keyspace that was closed    this process, which   passes: nobody is answered
- *                                   ends
- *     an export's file              this process          passes: the export ends
+ *     source                        depends on            handling
+ *     code of a command             entry and state       "internal error" reply; changes made so far are kept, and
+ *                                                         the keys are rebuilt (FailedCommandRepair)
+ *     ... called by a script        entry and state       the same, and the script is aborted
+ *     out of memory (OutOfSpace,    this replica          propagates: the replica stops and applies the entry after
+ *     OutOfMemoryError) or stack                          its restart; the other replicas have applied it
+ *     a closed keyspace             this process, which   propagates: no reply is sent
+ *                                   is shutting down
+ *     the file of an export         this process          propagates: the export fails
  *
- * The reply does not say what the exception says: that may hold an address, and a script could write it down.
+ * The reply omits the exception's message, which may contain a memory address that a script could store.
  */
 
-/** Runs commands, whatever may be wrong with their code. Stateless. */
+/** Runs commands and contains the failures caused by bugs in their code. Stateless. */
 public final class Execution {
     private Execution() {}
 
-    /** A command that a script has called has failed: the script ends. */
+    /** Aborts a script after a command that it called has thrown. */
     private static final class CalledCommandFailed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -38,7 +39,7 @@ public final class Execution {
         }
     }
 
-    /** Runs a command, which writes one reply and no more. */
+    /** Runs a command and ensures that exactly one reply is written. */
     public static void run(Command command, Call call) {
         int from = call.reply().length();
         long changes = call.keyspace().changeCount();
@@ -55,14 +56,14 @@ public final class Execution {
         }
     }
 
-    /** After its end a keyspace has no memory, and every access fails: nothing must be answered for that. */
+    /** Rethrows if the keyspace is closed. Its memory is freed, so every access fails, and no reply may be sent. */
     private static void passIfClosed(Keyspace keyspace, RuntimeException why) {
         if (!keyspace.space().memory().scope().isAlive()) {
             throw why;
         }
     }
 
-    /** Runs a command that a script calls; if it fails, so does the script, whatever it would catch. */
+    /** Runs a command for a script. If the command throws, the script is aborted and cannot catch the failure. */
     public static void runForScript(Command command, Call call) {
         long changes = call.keyspace().changeCount();
         try {
@@ -80,7 +81,7 @@ public final class Execution {
         Keyspace keyspace = call.keyspace();
         KeyChanges noted = keyspace.changes();
         if (noted != null) {
-            // Who keeps a copy of what it has changed hears of it all the same.
+            // Clients that cache the changed keys must still be notified.
             noted.endCommand();
             noted.clear();
         }

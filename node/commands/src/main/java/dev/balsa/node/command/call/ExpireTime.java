@@ -1,11 +1,11 @@
 package dev.balsa.node.command.call;
 
-/** A moment a key dies, as SET, GETEX and SETEX are given it. Pure functions. */
+/** Parses the expiry time arguments of SET, GETEX and SETEX. Pure functions. */
 public final class ExpireTime {
-    /** What {@link #read} answers after it has replied an error. Deadlines are positive. */
+    /** Returned by {@link #read} after it has replied with an error. Valid expiry times are positive. */
     public static final long INVALID = -1;
 
-    /** How a time is given. */
+    /** The unit and the origin of a time argument. */
     public enum Unit {
         SECONDS(true, true),
         MILLIS(false, true),
@@ -24,7 +24,7 @@ public final class ExpireTime {
             return inSeconds;
         }
 
-        /** Whether it is a moment, not a distance from now. */
+        /** Returns whether the time is a Unix timestamp rather than a TTL. */
         public boolean isAbsolute() {
             return !fromNow;
         }
@@ -33,8 +33,8 @@ public final class ExpireTime {
     private ExpireTime() {}
 
     /**
-     * Reads argument {@code i} as milliseconds since 1970, or replies the error of Redis and answers {@link
-     * #INVALID}.
+     * Parses argument {@code i} into milliseconds since 1970, or replies with Redis' error and returns
+     * {@link #INVALID}.
      */
     public static long read(Call call, int i, Unit unit, String commandName) {
         if (!call.readsInteger(i)) {

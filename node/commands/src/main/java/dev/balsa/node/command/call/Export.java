@@ -1,20 +1,20 @@
 package dev.balsa.node.command.call;
 
-/** How a command that has changed something is written into an appendonly file for redis-server. */
+/** The form in which a command that changed data is written to an append-only file for redis-server. */
 public enum Export {
     /** As it was sent. */
     AS_SENT,
-    /** With its deadline as a point in time. */
+    /** With an absolute expiry time. */
     TIMED,
     /** As the resulting state of the hash fields that it changed, with absolute expiry times. */
     FIELDS,
-    /** With the id that it replied. */
+    /** With the ID that it returned. */
     WITH_ID,
-    /** What it did when it did it, without waiting. */
+    /** As the equivalent non-blocking command, at the time it took effect. */
     WITHOUT_WAITING,
     /**
-     * What it has left under its keys: redis-server would do something else, because the command picks by chance, asks
-     * how long something has been idle, or came after 7.0.
+     * As the resulting values of its keys. Replaying the command on redis-server would give another result, because it
+     * is random, depends on idle times, or was added after Redis 7.0.
      */
     WHAT_IS_LEFT
 }

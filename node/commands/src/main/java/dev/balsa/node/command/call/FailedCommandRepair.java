@@ -11,28 +11,28 @@ import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 
 /*
- * A command that fails in the middle has done some of its steps, the same ones on every replica, because they are a
- * function of entry and state. What is between two steps may be no state that a value can have: a collection without
- * elements, a tree that misses what its table has. A replica that is restored from a snapshot would not have it either.
- * So each key of the command is put anew from its elements, as a snapshot would; without elements it goes, and so does
- * what cannot be read at all.
+ * A command that throws has completed some of its steps. They are the same on every replica, because they are a
+ * function of entry and state. The intermediate state may violate the invariants of a value: a collection may be empty,
+ * or a tree may lack an element that its table has. A replica restored from a snapshot would not reproduce that state.
+ * Each key of the command is therefore rebuilt from its elements, as loading a snapshot would do. A key that is empty
+ * or unreadable is deleted.
  */
 
-/** Makes whole what a command has left that failed. Costs nothing but then. Stateless. */
+/** Rebuilds the keys of a command that threw. Runs only on that error path. Stateless. */
 final class FailedCommandRepair {
     private FailedCommandRepair() {}
 
-    /** @param changes how many changes there had been when the command began */
+    /** @param changes the keyspace's change count when the command started */
     static void repair(Command command, Call call, long changes) {
         Keyspace keyspace = call.keyspace();
         keyspace.endHousekeeping();
         if (keyspace.changeCount() == changes || !command.spec().isWrite() || command.writesByScript()) {
-            // Nothing has changed, or only by commands of a script, each of which was looked after.
+            // Nothing changed, or only through the commands of a script, which are repaired individually.
             return;
         }
         Args args = call.args();
         if (command.spec().has(CommandFlag.MOVABLEKEYS) || command.spec().keySpecs().isEmpty()) {
-            // Not all of its keys are known: any word may be one.
+            // The keys are not all known, so any argument may be one.
             for (int i = 1; i < args.count(); i++) {
                 repair(keyspace, args, i);
             }
@@ -52,7 +52,7 @@ final class FailedCommandRepair {
         }
     }
 
-    /** False if it has no elements, or cannot be read. */
+    /** Rebuilds a value. Returns false if it is empty or unreadable. */
     private static boolean renewed(Database db, byte[] key, int ref) {
         try {
             if (db.isLarge(ref)) {
@@ -62,7 +62,7 @@ final class FailedCommandRepair {
             return DumpPayload.restore(payload, 0, payload.length, db, key, db.expireAtMillis(ref))
                     == DumpPayload.Restored.DONE;
         } catch (OutOfSpaceException own) {
-            // The others have done it: this replica stops.
+            // The other replicas have completed the repair, so this one must stop.
             throw own;
         } catch (RuntimeException broken) {
             return false;

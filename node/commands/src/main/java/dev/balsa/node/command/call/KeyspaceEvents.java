@@ -11,14 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /*
- * What Redis' commands announce one by one follows from three things: the command, which keys it has changed, and
- * whether they are there now. The first is a part of the command's row, the others are noted by the keyspace. A key
- * that was not there announces `new` first, one that is gone announces `del` last.
+ * The notifications that Redis emits inside each command are derived here from three facts: the command, the keys that
+ * it changed, and whether those keys still exist. The command's row supplies the first and the keyspace records the
+ * others. A created key emits `new` first, and a deleted key emits `del` last.
  */
 
-/** The events of one command that has run (keyspace notifications). */
+/** The keyspace notifications of one executed command. */
 public final class KeyspaceEvents {
-    // Classes of events, as `notify-keyspace-events` names them.
+    // Event classes, as named in `notify-keyspace-events`.
     public static final char GENERIC = 'g';
     public static final char STRING = '$';
     public static final char LIST = 'l';
@@ -29,16 +29,16 @@ public final class KeyspaceEvents {
     private static final char NEW = 'n';
     private static final char MISS = 'm';
 
-    /** What a command announces, as a part of its row. */
+    /** The part of a command's row that determines its events. */
     @FunctionalInterface
     public interface Rule {
         /** Called when the command has changed keys. */
         void announce(KeyspaceEvents events);
     }
 
-    /** It changes nothing. */
+    /** The rule for a command that changes nothing. */
     static final Rule READS = _ -> {};
-    /** Nothing is announced, nor that a key was looked for in vain. */
+    /** The rule that emits no events, not even keymiss. */
     static final Rule SILENT = _ -> {};
 
     private final Call call;
@@ -51,7 +51,7 @@ public final class KeyspaceEvents {
         this.changes = changes;
     }
 
-    /** Announces what the command has done, if anybody wants to know. */
+    /** Emits the events of a command, if notifications are enabled. */
     static void publish(Call call, Command command) {
         KeyChanges recorded = call.keyspace().changes();
         if (recorded == null) {
@@ -60,12 +60,12 @@ public final class KeyspaceEvents {
         recorded.endCommand();
         try {
             if (recorded.named() && !recorded.isEmpty()) {
-                // Looking is no event.
+                // The lookups made here must not be recorded.
                 call.keyspace().changes(null);
                 publish(call, command, recorded);
             }
         } catch (RuntimeException bug) {
-            // Of all replicas only this one tells: the command has run, and its reply stays what it is elsewhere.
+            // Only this replica emits events. The command has run, and its reply must match that of the other replicas.
             call.keyspace().listener().failed("events of " + command.spec().name(), bug);
         }
         recorded.clear();
@@ -83,7 +83,7 @@ public final class KeyspaceEvents {
                 side -> recorded.sink().event(side.eventClass(), side.event(), side.database(), side.key()));
     }
 
-    /** Keys that are only read and are not there, as often as they are named. */
+    /** Emits keymiss for each missing read-only key, once per occurrence in the arguments. */
     private static void misses(Call call, CommandSpec spec, KeyChanges recorded) {
         for (KeySpec keys : spec.keySpecs()) {
             boolean source = recorded.isLookingUp() || keys.flags().startsWith("RO");
@@ -110,9 +110,9 @@ public final class KeyspaceEvents {
         }
     }
 
-    // -- what rules say -------------------------------------------------------------------------------------------
+    // -- helpers for rules ----------------------------------------------------------------------------------------
 
-    /** The class of what a group of commands changes. */
+    /** Returns the event class of a command group. */
     static char classOf(String group) {
         return switch (group) {
             case "string", "bitmap", "hyperloglog" -> STRING;
@@ -129,7 +129,7 @@ public final class KeyspaceEvents {
         return call.args();
     }
 
-    /** Whether one of these words is among the arguments from {@code from} on. */
+    /** Returns whether one of the words is among the arguments from {@code from} on. */
     public boolean says(int from, String... words) {
         for (int i = from; i < call.args().count(); i++) {
             for (String word : words) {
@@ -141,7 +141,7 @@ public final class KeyspaceEvents {
         return false;
     }
 
-    /** Whether this word stands behind the keys, whose number stands in an argument. */
+    /** Returns whether the word follows the keys, whose count is in argument {@code countAt}. */
     public boolean saysBehindKeys(int countAt, String word) {
         return call.args().is(countAt + Integer.parseInt(call.args().text(countAt)) + 1, word);
     }
@@ -167,12 +167,12 @@ public final class KeyspaceEvents {
                 == Keyspace.MISSING;
     }
 
-    /** Each changed key announces this. */
+    /** Emits the event for each changed key. */
     public void each(char eventClass, String event) {
         changes.forEach(change -> whole(change, eventClass, event));
     }
 
-    /** Each changed key announces this, or that it is gone. */
+    /** Emits the event for each changed key, or only {@code del} if the key no longer exists. */
     public void eachOrDel(char eventClass, String event) {
         for (Change change : changes) {
             announceNew(change);
@@ -184,12 +184,15 @@ public final class KeyspaceEvents {
         }
     }
 
-    /** Each changed key announces this, too. */
+    /** Emits an additional event for each changed key. */
     public void eachAlso(char eventClass, String event) {
         changes.forEach(change -> event(change, eventClass, event));
     }
 
-    /** A key announces this, and whether it is new or gone. */
+    /**
+     * Emits the event for one key, preceded by {@code new} if it was created and followed by {@code del} if it was
+     * deleted.
+     */
     void whole(Change change, char eventClass, String event) {
         announceNew(change);
         event(change, eventClass, event);
@@ -208,7 +211,7 @@ public final class KeyspaceEvents {
         }
     }
 
-    /** Each key that is there announces that it is new, whatever was there before. */
+    /** Emits {@code new} for each changed key that exists, even if it existed before. */
     public void eachThereIsNew() {
         changes.stream().filter(change -> !isGone(change)).forEach(change -> event(change, NEW, "new"));
     }

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /*
  * INCRBYFLOAT adds in the 80-bit extended format of x86 (C's long double: 64 bits of mantissa, 15 of exponent) and
- * prints the sum with 17 digits after the point, trailing zeros removed. Its replies can only be met with the same
- * arithmetic: double is too short (0.1 + 0.2 is 0.3 in Redis), and exact decimal is too good (1e20 + 0.1 loses the
- * tenth).
+ * prints the sum with 17 digits after the point, trailing zeros removed. Only the same arithmetic reproduces its
+ * replies: double is not precise enough (0.1 + 0.2 is 0.3 in Redis), and exact decimal is too precise (1e20 + 0.1 loses
+ * the tenth).
  *
  * A value is kept as mantissa * 2^exponent with |mantissa| <= 2^64. Reading text, adding and printing are each done
- * exactly with big integers and rounded once, half to even, as the hardware and the C library do. Sizes are bounded
- * by the format's range: no more than some 33,000 bits.
+ * exactly with big integers and rounded once, half to even, as the hardware and the C library do. Sizes are bounded by
+ * the format's range: at most about 33,000 bits.
  */
 
 /** A number in x86's 80-bit extended format. Immutable. */
@@ -24,7 +24,7 @@ public final class LongDouble {
     private static final int EXPONENT_MIN = -16_445;
     /** Numbers of this many bits before the point are infinite. */
     private static final int MAGNITUDE_MAX = 16_384;
-    /** Redis reads no longer text. */
+    /** The longest text that Redis parses. */
     private static final int TEXT_MAX = 5 * 1024 - 1;
 
     private static final int DIGITS_AFTER_POINT = 17;
@@ -57,7 +57,7 @@ public final class LongDouble {
         return mantissa.signum();
     }
 
-    /** The sum; infinite if a summand is or if it is too large. */
+    /** Returns the sum, which is infinite if an operand is infinite or on overflow. */
     public LongDouble plus(LongDouble other) {
         if (infinite || other.infinite) {
             return infinite ? this : other;
@@ -73,7 +73,9 @@ public final class LongDouble {
         return exponent >= 0 ? product.shiftLeft(exponent) : product.negate().shiftRight(-exponent).negate();
     }
 
-    /** As Redis prints it: at most 17 digits after the point, no trailing zeros, no exponent, no minus zero. */
+    /**
+     * Formats the number as Redis does: at most 17 decimal places, no trailing zeros, no exponent, no negative zero.
+     */
     public String text() {
         if (exponent >= 0) {
             return mantissa.shiftLeft(exponent).toString();
@@ -85,7 +87,7 @@ public final class LongDouble {
         return new BigDecimal(scaled, DIGITS_AFTER_POINT).stripTrailingZeros().toPlainString();
     }
 
-    /** Reads what C's strtold reads, without leading space; null if Redis calls it no valid float. */
+    /** Parses the syntax of C's strtold, without leading whitespace. Returns null if Redis would reject the text. */
     public static @Nullable LongDouble parse(byte[] text, int offset, int length) {
         if (length == 0 || length > TEXT_MAX) {
             return null;
@@ -183,7 +185,7 @@ public final class LongDouble {
      * @param exponent of ten (decimal) or of two (hexadecimal), the digits after the point taken into account
      */
     private record Text(String digits, long exponent) {
-        /** Reads the whole of {@code s} from {@code from} on, or answers null. */
+        /** Parses all of {@code s} starting at {@code from}; returns null if it is malformed. */
         static @Nullable Text scan(String s, int from, char exponentMark) {
             boolean hex = exponentMark == 'p';
             StringBuilder digits = new StringBuilder();
@@ -231,7 +233,7 @@ public final class LongDouble {
             return true;
         }
 
-        /** Its value, or some value beyond a million where it is larger than that. */
+        /** Returns the value, or an unspecified value beyond one million if the magnitude is larger than that. */
         private static long clampedDecimal(String s, int from) {
             long value = 0;
             for (int i = from; i < s.length() && value < 1_000_000; i++) {

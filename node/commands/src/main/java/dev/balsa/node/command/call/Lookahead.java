@@ -6,23 +6,23 @@ import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
 import java.nio.ByteBuffer;
 
-/** Goes through commands before they run, for the {@link Prefetch} of their keys. Owned by the engine thread. */
+/** Scans commands before they run in order to {@link Prefetch} their keys. Owned by the engine thread. */
 public final class Lookahead {
-    /** Fewer have nothing to wait for together. */
+    /** With fewer commands there are too few cache misses to overlap. */
     private static final int COMMANDS_MIN = 4;
-    /** So little is in the cache anyway. */
+    /** A smaller keyspace fits in the CPU cache. */
     private static final long KEYSPACE_BYTES_MIN = 2 << 20;
-    /** What is longer is hardly a key, and would take long to hash. */
+    /** A longer argument is unlikely to be a key and is expensive to hash. */
     private static final int KEY_BYTES_MAX = 256;
 
     private final Prefetch prefetch = new Prefetch();
 
-    /** Whether it gains more than it costs. */
+    /** Returns whether prefetching saves more time than it costs. */
     public static boolean pays(Keyspace keyspace, int commands) {
         return commands >= COMMANDS_MIN && keyspace.heldBytes() >= KEYSPACE_BYTES_MIN;
     }
 
-    /** All commands of an entry of the log, if that pays. */
+    /** Prefetches the keys of all commands of a log entry, if that is worthwhile. */
     public void entry(Keyspace keyspace, ByteBuffer data) {
         if (pays(keyspace, EntryReader.count(data))) {
             EntryReader entry = new EntryReader().wrap(data);
@@ -34,14 +34,14 @@ public final class Lookahead {
         }
     }
 
-    /** The first argument of a command is taken for its key, as it nearly always is. {@link #finish} must follow. */
+    /** Prefetches the first argument of a command, which is nearly always its key. {@link #finish} must follow. */
     public void add(Keyspace keyspace, int database, Args command) {
         if (database < keyspace.databases() && command.count() > 1 && command.length(1) <= KEY_BYTES_MAX) {
             keyspace.database(database).prefetch(prefetch, command.array(), command.offset(1), command.length(1));
         }
     }
 
-    /** The last command has been added. */
+    /** Called after the last command has been added. */
     public void finish() {
         prefetch.finish();
     }

@@ -3,16 +3,16 @@ package dev.balsa.node.command.call;
 import dev.balsa.node.engine.value.SplitMix64;
 
 /**
- * What HRANDFIELD, SRANDMEMBER and ZRANDMEMBER have in common: their count, and choosing some of many without
- * repetition. There are two ways. Who walks over all elements takes each with the chance that makes all choices
- * equally likely ({@link #selectsNext}; Knuth, The Art of Computer Programming 3.4.2, algorithm S): right when many are
- * wanted. Who picks one after the other drops what was picked before ({@link #isNew}).
+ * The common part of HRANDFIELD, SRANDMEMBER and ZRANDMEMBER: parsing the count, and sampling without replacement.
+ * There are two methods. Selection sampling iterates over all elements and selects each with the probability that makes
+ * all samples equally likely ({@link #selectsNext}; Knuth, The Art of Computer Programming 3.4.2, algorithm S); it
+ * suits large samples. Rejection sampling draws one element at a time and discards duplicates ({@link #isNew}).
  */
 public final class RandomPick {
-    /** More picks with repetition than this are refused: the reply has to fit into memory. */
+    /** The largest allowed sample with replacement. The reply has to fit in memory. */
     static final long REPEATED_MAX = 1 << 24;
 
-    /** From one wanted of so many on it is cheaper to pick than to walk. */
+    /** Rejection sampling is cheaper than a full iteration if fewer than one in this many elements is wanted. */
     private static final int WALK_BELOW = 4;
 
     private final SplitMix64 random;
@@ -20,7 +20,7 @@ public final class RandomPick {
     private long wanted;
     private int[] picked = new int[0];
 
-    /** @param wanted of {@code size} elements, at most as many */
+    /** @param wanted the sample size, at most {@code size} */
     public RandomPick(long seed, long size, long wanted) {
         random = new SplitMix64(seed);
         left = size;
@@ -28,8 +28,8 @@ public final class RandomPick {
     }
 
     /**
-     * Reads argument {@code i} as a count of any sign into {@link Call#number}, or replies the error of Redis and
-     * answers false.
+     * Parses argument {@code i} as a signed count into {@link Call#number}, or replies with Redis' error and returns
+     * false.
      */
     public static boolean readsCount(Call call, int i) {
         if (!call.readsInteger(i)) {
@@ -46,12 +46,12 @@ public final class RandomPick {
         return true;
     }
 
-    /** Whether to walk over all elements, not to pick one after the other. */
+    /** Returns whether to iterate over all elements rather than draw them one at a time. */
     public boolean walks() {
         return wanted >= left / WALK_BELOW;
     }
 
-    /** Whether the next element of the walk is among the chosen. */
+    /** Returns whether the next element of the iteration is selected. */
     public boolean selectsNext() {
         boolean takes = wanted > 0 && random.below(left) < wanted;
         left--;
@@ -64,10 +64,10 @@ public final class RandomPick {
         return random.next();
     }
 
-    /** Whether a pick (known by a number other than 0) is the first of its kind. */
+    /** Returns whether an element, identified by a nonzero number, is drawn for the first time. */
     public boolean isNew(int pick) {
         if (picked.length == 0) {
-            // Twice the room, a power of two: open addressing with few collisions.
+            // A power of two of at least twice the sample size, so that open addressing has few collisions.
             picked = new int[Integer.highestOneBit((int) Math.min(wanted, 1 << 28)) << 2];
         }
         int mask = picked.length - 1;

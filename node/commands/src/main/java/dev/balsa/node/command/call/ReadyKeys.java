@@ -14,23 +14,23 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves those who wait, when a command has made keys ready: the keys in the order in which they became so, at each key
- * first come, first served, until nothing more is ready; a waiter's command may itself make a key ready that others
- * wait for. Runs after each command of an entry, after a transaction only at its end. Owned by the engine thread.
+ * Serves blocked commands after a command has made keys ready. Keys are served in the order in which they became ready,
+ * and the waiters of a key in FIFO order, until no key is ready; a waiter's command may itself make another key ready.
+ * Runs after each command of an entry, and for a transaction only at its end. Owned by the engine thread.
  */
 public final class ReadyKeys {
-    /** Who hears what became of the waiters. */
+    /** Listener for the outcomes of blocked commands. */
     public interface Listener {
-        /** The RESP version to answer a waiter in; any, if nobody here waits for the answer. */
+        /** Returns the RESP version of a waiter's reply; arbitrary if no client of this replica awaits the reply. */
         int protocol(long id);
 
-        /** A waiter's command is about to run; its answer may be as long as {@code reply} is told here. */
+        /** Called before a waiter's command runs. The listener may set the size limit of {@code reply}. */
         default void begins(long id, RespWriter reply) {}
 
         /** The waiter's command has run; {@code args} and {@code reply} are valid during the call. */
         void served(Waiter waiter, Args args, RespWriter reply);
 
-        /** The waiter waits no longer, and was not served. */
+        /** The waiter was unblocked without being served. */
         void ended(Waiter waiter, Waiters.End how, RespWriter reply);
     }
 
@@ -45,7 +45,7 @@ public final class ReadyKeys {
     private final RespWriter reply = new RespWriter(256);
     private final Call call;
 
-    /** @param waiters those of the keyspace's whom it serves */
+    /** @param waiters the set of waiters that this instance serves */
     public ReadyKeys(ReplicaState state, Waiters waiters, Listener listener, CommandContext context) {
         this.state = state;
         this.waiters = waiters;
@@ -53,7 +53,7 @@ public final class ReadyKeys {
         call = new Call(state, args, reply, context);
     }
 
-    /** An entry begins; the keyspace has its time. */
+    /** Called at the start of an entry, after the keyspace's time has been set. */
     public void beginEntry(long term) {
         waiters.beginTerm(term);
         if (!waiters.isEmpty()) {
@@ -62,7 +62,7 @@ public final class ReadyKeys {
         replyToEnded();
     }
 
-    /** Serves the waiters after a command. A fault here is reported, and is the same on every replica. */
+    /** Serves the waiters after a command. An exception is reported, and occurs identically on every replica. */
     public void serve(long seed) {
         try {
             if (!waiters.isEmpty()) {
@@ -72,7 +72,7 @@ public final class ReadyKeys {
         } catch (OutOfSpaceException | UncheckedIOException local) {
             throw local;
         } catch (RuntimeException bug) {
-            state.keyspace().listener().failed("of one who waits", bug);
+            state.keyspace().listener().failed("of a blocked client", bug);
         }
     }
 
@@ -87,7 +87,7 @@ public final class ReadyKeys {
 
     private void serve(Waiters.Key key, Topic topic, long seed) {
         if (topic.kind() == Kind.STREAM) {
-            // Each reads on from an id of its own.
+            // Each waiter reads from its own ID.
             for (Waiter waiter : waiters.queue(key, topic)) {
                 if (waiters.serves(state.keyspace(), key, topic)) {
                     var _ = serve(waiter, seed);
@@ -101,13 +101,13 @@ public final class ReadyKeys {
         }
     }
 
-    /** Runs a waiter's command again; false if it waits on. */
+    /** Runs a waiter's command again; returns false if it remains blocked. */
     private boolean serve(Waiter waiter, long seed) {
         byte[] text = waiter.command();
         boolean decoded = RespArrays.decode(text, 0, text.length, args) == text.length;
         Command command = decoded ? call.context().commands().find(args) : null;
         if (CommandSlots.lockedSlot(call.context().commands(), args, state.transactions()) != CommandSlots.HERE) {
-            // It is looked at again when what it needs is back.
+            // The waiter is retried when its slots are unlocked.
             state.transactions().passOver(waiters.equals(state.waiters()));
             return false;
         }
@@ -130,7 +130,7 @@ public final class ReadyKeys {
         return true;
     }
 
-    /** Answers those who were told to wait no longer. */
+    /** Replies to the waiters that were unblocked without being served. */
     public void replyToEnded() {
         for (@Nullable Ended ended = waiters.nextEnded(); ended != null; ended = waiters.nextEnded()) {
             reply.reset();

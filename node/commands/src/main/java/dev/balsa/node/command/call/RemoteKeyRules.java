@@ -8,13 +8,13 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;
 
-/** What commands have to know when they run with keys of other groups. Stateless. */
+/** Rules for commands that run with remote keys, which belong to other groups. Stateless. */
 public final class RemoteKeyRules {
     private static final int NAME_MAX_BYTES = 128;
 
     private RemoteKeyRules() {}
 
-    /** Why a value does not go to another group. */
+    /** Returns the error text for a value that is too large to transfer to another group. */
     public static String tooLarge(byte[] key, long mostBytes) {
         String name = new String(key, 0, Math.min(key.length, NAME_MAX_BYTES), StandardCharsets.ISO_8859_1);
         return "the value of '" + name.replaceAll("[\r\n]", " ") + "' would have to go to another group, and is larger"
@@ -22,7 +22,7 @@ public final class RemoteKeyRules {
                 + " together a hash tag, as in {user1}:name";
     }
 
-    /** Whether the value of argument 1 is too large to be renamed to argument 2; then the call has its error. */
+    /** Replies with an error and returns true if the value of argument 1 is too large to be renamed to argument 2. */
     public static boolean refusesRename(Call call, int ref) {
         Args args = call.args();
         RemoteKeys remoteKeys = call.state().transactions().remoteKeys();
@@ -39,7 +39,7 @@ public final class RemoteKeyRules {
         return false;
     }
 
-    /** Whether a key is local and unlocked, or is a remote key of the running transaction. */
+    /** Returns whether a key is local and unlocked, or is a remote key of the running transaction. */
     public static boolean isHere(ReplicaState state, CommandContext context, byte[] key, int offset, int length) {
         int slot = Slots.slot(key, offset, length);
         TransactionTable transactions = state.transactions();

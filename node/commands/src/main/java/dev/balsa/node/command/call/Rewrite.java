@@ -32,7 +32,7 @@ public final class Rewrite {
         }
     }
 
-    /** Adds a command. A word is a byte array, a list of words, or an object whose text is meant. */
+    /** Adds a command. A word is a byte array, a list of words, or an object that is converted to a string. */
     public void add(Object... words) {
         if (wanted) {
             used = true;

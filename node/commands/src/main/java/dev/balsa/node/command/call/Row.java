@@ -12,10 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of a command table while it is written down: the facts of {@link CommandSpec} as words, the body beside
- * them. What follows from other facts is not written but derived: ACL categories from flags and group, the old
- * first/last/step triple from the key specifications, the full name of a subcommand from its container. Used at class
- * initialisation only.
+ * Builder for one row of a command table: the fields of {@link CommandSpec} and the command's body. Redundant fields
+ * are derived: ACL categories from flags and group, the legacy first/last/step triple from the key specifications, and
+ * the full name of a subcommand from its container. Used only during class initialization.
  */
 public final class Row {
     /** ACL categories in the order in which COMMAND INFO shows them. */
@@ -25,7 +24,7 @@ public final class Row {
             "pubsub", "admin", "fast", "slow", "blocking", "dangerous", "connection", "transaction", "scripting");
 
     private static final Command.Body HELP = _ -> {
-        throw new IllegalStateException("a container puts its own in its place");
+        throw new IllegalStateException("the container must replace this HELP placeholder");
     };
 
     private final String name;
@@ -67,33 +66,36 @@ public final class Row {
         return new Row(name, arity, body, null, flags).flag(CommandFlag.READONLY);
     }
 
-    /** A command that needs no keyspace but has its body here. */
+    /** A command that needs no keyspace but is implemented in this module. */
     public static Row plain(String name, int arity, Command.Body body, CommandFlag... flags) {
         return new Row(name, arity, body, null, flags);
     }
 
-    /** A command that the frontend or the node's administration serves. */
+    /** A command that the frontend or the node's admin backend serves. */
     public static Row elsewhere(String name, int arity, CommandFlag... flags) {
         return new Row(name, arity, Command.ELSEWHERE, null, flags);
     }
 
-    /** HELP of a container: the names and summaries of its subcommands. */
+    /**
+     * The HELP subcommand of a container, which lists the names and summaries of its subcommands. A script can store
+     * this reply, so those summaries must be the same in all releases that share a cluster.
+     */
     public static Row help(String since) {
         return new Row("help", 2, HELP, null, CommandFlag.LOADING, CommandFlag.STALE)
                 .doc(since, "O(1)", "Lists the subcommands.");
     }
 
-    /** A command that has subcommands and does nothing of its own. */
+    /** A command that only groups subcommands. */
     public static Row container(String name, int arity, CommandFlag... flags) {
         return elsewhere(name, arity, flags);
     }
 
-    /** A command of Redis that is never carried out: the reply says why, and what to do instead. */
+    /** An unsupported Redis command. The error reply gives the reason and the alternative. */
     public static Row refused(String name, int arity, String why, CommandFlag... flags) {
         return new Row(name, arity, Command.ELSEWHERE, " is not supported: " + why + ".", flags);
     }
 
-    /** The rows as commands, in their order. */
+    /** Builds the commands from the rows, in order. */
     public static List<Command> table(Row... rows) {
         List<Command> commands = new ArrayList<>();
         for (Row row : rows) {
@@ -102,7 +104,7 @@ public final class Row {
         return List.copyOf(commands);
     }
 
-    /** The group, which for some groups is an ACL category too. */
+    /** Sets the command group, and the corresponding ACL category if there is one. */
     public Row of(String group) {
         switch (group) {
             case "string", "connection", "list", "set", "hash", "stream", "bitmap", "hyperloglog", "geo" ->
@@ -114,13 +116,13 @@ public final class Row {
         return group(group);
     }
 
-    /** The group, when its ACL category does not apply. */
+    /** Sets the command group without its ACL category. */
     public Row group(String group) {
         this.group = group;
         return this;
     }
 
-    /** Further ACL categories. */
+    /** Adds ACL categories. */
     public Row acl(String... more) {
         categories.addAll(List.of(more));
         return this;
@@ -137,24 +139,24 @@ public final class Row {
         return this;
     }
 
-    /** Keys behind their number, which stands at argument {@code countAt}; needs {@link CommandFlag#MOVABLEKEYS}. */
+    /** Keys preceded by their count, which is argument {@code countAt}. Requires {@link CommandFlag#MOVABLEKEYS}. */
     public Row countedKeys(String keyFlags, int countAt) {
         return keys(new KeySpec(keyFlags, null, countAt, new KeySpec.Count(0, 1, 1)));
     }
 
-    /** Keys that are found in a way of their own. */
+    /** Keys with a custom specification. */
     public Row keys(KeySpec spec) {
         keySpecs.add(spec);
         return this;
     }
 
-    /** Keys behind a word that is looked for from argument {@code from} on, in the first half of what follows it. */
+    /** Keys in the first half of the arguments after a keyword, which is searched for from argument {@code from} on. */
     public Row keysAfter(String keyFlags, String keyword, int from) {
         keySpecs.add(new KeySpec(keyFlags, keyword, from, new KeySpec.Range(-1, 1, 2)));
         return flag(CommandFlag.MOVABLEKEYS);
     }
 
-    /** A remark on the key that was named last. */
+    /** Adds a note to the last key specification. */
     public Row notes(String remark) {
         KeySpec keys = keySpecs.removeLast();
         keySpecs.add(new KeySpec(keys.flags(), keys.keyword(), keys.begin(), keys.find(), remark));
@@ -171,14 +173,14 @@ public final class Row {
         return this;
     }
 
-    /** A command between servers, not for people. */
+    /** Marks a command as internal to servers, not meant for users. */
     public Row internal() {
         internal = true;
         return this;
     }
 
     /**
-     * The event that each key announces which it changes (keyspace notifications). Follows the group, which has a
+     * Sets the keyspace event emitted for each changed key. Call it after setting the group, which determines the event
      * class.
      */
     public Row event(String event) {
@@ -186,24 +188,24 @@ public final class Row {
         return events(changed -> changed.each(eventClass, event));
     }
 
-    /** As {@link #event}, for a command that may leave no key: then that is all it announces. */
+    /** Like {@link #event}, for a command that may delete the key, in which case only {@code del} is emitted. */
     public Row eventOrDel(String event) {
         char eventClass = KeyspaceEvents.classOf(group);
         return events(changed -> changed.eachOrDel(eventClass, event));
     }
 
-    /** What it announces, if that is more than one event. */
+    /** Sets the rule for a command that emits more than one event. */
     public Row events(KeyspaceEvents.Rule rule) {
         events = rule;
         return this;
     }
 
-    /** It announces nothing, whatever it does. */
+    /** Suppresses all keyspace events of the command. */
     public Row silent() {
         return events(KeyspaceEvents.SILENT);
     }
 
-    /** How an export for redis-server writes it, if not as it was sent. */
+    /** Sets the form in which an export for redis-server writes the command. The default is as sent. */
     public Row export(Export form) {
         export = form;
         return this;
@@ -220,7 +222,7 @@ public final class Row {
         return this;
     }
 
-    /** The arguments, as {@link Syntax} reads them. */
+    /** Sets the arguments, in the notation of {@link Syntax}. */
     public Row syntax(String line) {
         syntax = line;
         return this;
@@ -247,7 +249,7 @@ public final class Row {
         return this;
     }
 
-    /** @param siblings of a subcommand, itself among them: complete when all rows are read */
+    /** @param siblings all subcommands of the container, including this one; complete only after all rows are built */
     private Command command(String container, List<CommandSpec> siblings) {
         String fullName = container.isEmpty() ? name : container + "|" + name;
         List<Command> subs = new ArrayList<>();
@@ -293,7 +295,7 @@ public final class Row {
         }
         if (flags.contains(CommandFlag.WRITE) && !keySpecs.isEmpty()) {
             throw new IllegalStateException(
-                    "the row of " + name + " does not say what it announces: event(), or silent()");
+                    "the row of " + name + " declares no keyspace events: call event() or silent()");
         }
         return KeyspaceEvents.READS;
     }

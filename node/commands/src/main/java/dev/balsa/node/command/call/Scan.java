@@ -12,7 +12,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Replies the keys that a walk through a database visits, those that match. One object serves one call. */
+/** Implements KEYS and SCAN: replies with the matching keys of a database iteration. One instance serves one call. */
 public final class Scan implements Database.KeyVisitor {
     private static final int DEFAULT_COUNT = 10;
     private static final int KEYS_STEP = 1024;
@@ -60,8 +60,8 @@ public final class Scan implements Database.KeyVisitor {
     }
 
     /**
-     * Completes a reply whose {@code count} strings were written from {@code start} on. The new cursor stands before
-     * them, so they are moved behind it.
+     * Completes a reply whose {@code count} strings were written from {@code start} on. The strings are moved, because
+     * the new cursor precedes them.
      */
     static void end(RespWriter reply, int start, long next, int count) {
         if (reply.isLost()) {
@@ -123,7 +123,9 @@ public final class Scan implements Database.KeyVisitor {
         return true;
     }
 
-    /** How many elements to visit at least, as argument {@code i} has it; 0 after replying the error of Redis. */
+    /**
+     * Parses argument {@code i} as the minimum number of elements to visit. Returns 0 after replying with Redis' error.
+     */
     static int count(Call call, int i) {
         if (!call.readsInteger(i)) {
             return 0;
@@ -136,8 +138,8 @@ public final class Scan implements Database.KeyVisitor {
     }
 
     /**
-     * Whether the argument is an unsigned 64-bit number, as C's strtoul takes it: a sign is allowed, and so is
-     * nothing at all.
+     * Returns whether the argument is an unsigned 64-bit number as C's strtoul parses it: a sign is allowed, and so is
+     * the empty string.
      */
     static boolean isCursor(Args args, int i) {
         int from = digitsAt(args, i);
@@ -156,7 +158,7 @@ public final class Scan implements Database.KeyVisitor {
         return true;
     }
 
-    /** The number of an argument that {@link #isCursor}. */
+    /** Returns the value of an argument accepted by {@link #isCursor}. */
     static long cursor(Args args, int i) {
         long value = 0;
         for (int at = digitsAt(args, i); at < digitsEnd(args, i); at++) {
@@ -171,7 +173,7 @@ public final class Scan implements Database.KeyVisitor {
         return signed ? offset + 1 : offset;
     }
 
-    /** Redis reads a cursor as text of C: a zero byte ends it. */
+    /** Redis parses a cursor as a C string, so a zero byte ends it. */
     private static int digitsEnd(Args args, int i) {
         int end = args.offset(i) + args.length(i);
         for (int at = args.offset(i); at < end; at++) {

@@ -11,23 +11,23 @@ import dev.balsa.proto.resp.RespWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps, on every replica alike, what numbered commands were answered; {@link SessionTable} says what for. Owned by the
- * engine thread.
+ * Records the replies to the commands of client sessions, identically on every replica; see {@link SessionTable}. Owned
+ * by the engine thread.
  */
 public final class SessionTracker implements ReadyKeys.Listener {
     private final ReplicaState state;
     private final ReadyKeys.Listener requests;
-    /** Who has sent the command that runs, and its number; null: nobody who numbers. */
+    /** The session of the running command, or null if it has none, and the command's sequence number. */
     private @Nullable Session session;
     private long number;
 
-    /** @param requests hears of all who wait */
+    /** @param requests receives the events of all waiters */
     public SessionTracker(ReplicaState state, ReadyKeys.Listener requests) {
         this.state = state;
         this.requests = requests;
     }
 
-    /** Takes up the command that was decoded last. Returns false if its session has ended, so that it must not run. */
+    /** Starts tracking the command decoded last. Returns false if its session has ended, so that it must not run. */
     public boolean begins(EntryReader entry) {
         long id = entry.sessionId();
         if (id == 0) {
@@ -41,12 +41,12 @@ public final class SessionTracker implements ReadyKeys.Listener {
         return session != null;
     }
 
-    /** The RESP version that the command is answered in, where nobody here waits for it. */
+    /** Returns the RESP version of the reply, for replicas on which no client awaits it. */
     public int protocol() {
         return session == null ? 2 : session.protocol();
     }
 
-    /** The command has run. */
+    /** Records the reply of the command. */
     public void ran(RespWriter reply) {
         if (session != null) {
             keep(session, number, reply);
@@ -57,14 +57,14 @@ public final class SessionTracker implements ReadyKeys.Listener {
         of.ran(under, reply.array(), reply.isLost() ? -1 : reply.length(), state.keyspace().logMillis());
     }
 
-    /** The command waits. */
+    /** Records that the command has blocked. */
     public void waits(long id) {
         if (session != null) {
             state.sessions().waits(id, session, number);
         }
     }
 
-    // -- those who wait -------------------------------------------------------------------------------------------
+    // -- blocked commands -----------------------------------------------------------------------------------------
 
     @Override
     public int protocol(long id) {
@@ -87,7 +87,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
     public void ended(Waiter waiter, Waiters.End how, RespWriter reply) {
         switch (how) {
             case TIMEOUT, ERROR -> answered(waiter, reply);
-            // It has done nothing, and waits elsewhere or for another leader.
+            // The command had no effect, and is retried on another group or another leader.
             case GONE, MOVED, TERM -> {
                 var _ = state.sessions().waited(waiter.id());
             }

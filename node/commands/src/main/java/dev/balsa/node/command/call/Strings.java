@@ -8,21 +8,21 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 
-/** String values as the keyspace holds them, number or bytes, seen as bytes. Pure functions. */
+/** Presents string values as bytes, whether the keyspace stores them as integers or as bytes. Pure functions. */
 public final class Strings {
     /**
-     * Longest string value: Redis' proto-max-bulk-len, which is no setting here because every replica must agree on
-     * it.
+     * The maximum length of a string value: Redis' proto-max-bulk-len. It is not configurable here, because all
+     * replicas must agree on it.
      */
     public static final int LENGTH_MAX_BYTES = 512 * 1024 * 1024;
 
-    /** Copied in some microseconds. */
+    /** A slice of this size is copied in a few microseconds. */
     private static final int SLICE_BYTES = 128 << 10;
     private static final byte[] END = {'\r', '\n'};
 
     private Strings() {}
 
-    /** Replies a live string. */
+    /** Replies with the value of an unexpired string. */
     public static void reply(Call call, int ref) {
         Database db = call.db();
         if (db.isInteger(ref)) {
@@ -32,7 +32,7 @@ public final class Strings {
         }
     }
 
-    /** As {@link #reply(Call, int)}, where that is all of the reply: a long one need not be made in one turn. */
+    /** Like {@link #reply(Call, int)} when the string is the entire reply. A long string may be written in slices. */
     public static void replyInSlices(Call call, int ref) {
         Database db = call.db();
         if (db.isInteger(ref) || db.valueLength(ref) <= SLICE_BYTES) {
@@ -45,7 +45,7 @@ public final class Strings {
         call.reply(ref, new Slices(db.segment(), db.valueOffset(ref), length));
     }
 
-    /** The bytes of a long string that is held, and the end of the line. */
+    /** The slices of a long held string, followed by the line terminator. */
     private static final class Slices implements SlicedReply.Slices {
         private final MemorySegment memory;
         private long at;
@@ -70,7 +70,7 @@ public final class Strings {
         }
     }
 
-    /** Replies a string of a collection. */
+    /** Replies with an element of a collection. */
     public static void reply(RespWriter reply, StringView string) {
         if (string.isNumber()) {
             reply.bulk(string.number());
@@ -91,7 +91,7 @@ public final class Strings {
         return slice(db, ref, 0, db.valueLength(ref));
     }
 
-    /** A copy of {@code length} bytes from {@code from} on, of a string that is kept as bytes. */
+    /** Returns a copy of {@code length} bytes starting at {@code from}. The string must not be integer-encoded. */
     static byte[] slice(Database db, int ref, int from, int length) {
         byte[] bytes = new byte[length];
         MemorySegment.copy(db.segment(), ValueLayout.JAVA_BYTE, db.valueOffset(ref) + from, bytes, 0, length);

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Reads the arguments of a command from one line, as documentation writes them. Used at class initialisation only.
+ * Parses the arguments of a command from a one-line synopsis. Used only during class initialization.
  *
  * <pre>
  *   key value [condition=(NX | XX)^2.6.12] [GET] [EX seconds:integer] [LIMIT range=(offset:integer count:integer)]
  *
- *   key            a word in lower case: an argument; its type is that of its name (key, pattern) or string
- *   seconds:integer    its type; destination:key@1 is found by key specification 1
- *   NX             a word without small letters: a token that stands for itself, named nx; change=CH names it
+ *   key            a lower-case word: an argument; its type follows from its name (key, pattern) or is string
+ *   seconds:integer    an explicit type; destination:key@1 is located by key specification 1
+ *   NX             a word without lower-case letters: a pure token, named nx; change=CH sets another name
  *   EX seconds     a token before an argument
- *   name=(a b)     a block of arguments;  name=(a | b)  one of them
- *   [a]            may be left out
- *   a...           once or several times;  [GET a]...  each with its token
- *   a^6.2.0        since this version
+ *   name=(a b)     a block of arguments;  name=(a | b)  one of the alternatives
+ *   [a]            optional
+ *   a...           one or more;  [GET a]...  the token is repeated with each
+ *   a^6.2.0        available since this version
  * </pre>
  */
 public final class Syntax {
@@ -29,12 +29,12 @@ public final class Syntax {
         this.text = text;
     }
 
-    /** @throws IllegalArgumentException if the line is none, with the place */
+    /** @throws IllegalArgumentException if the synopsis is malformed; the message gives the position */
     public static List<Argument> parse(String text) {
         Syntax syntax = new Syntax(text);
         List<Argument> arguments = syntax.sequence();
         if (syntax.at < text.length()) {
-            throw syntax.wrong("nothing more");
+            throw syntax.wrong("end of input");
         }
         return arguments;
     }
@@ -88,7 +88,7 @@ public final class Syntax {
         return ended(new Argument(shown, Argument.Type.PURE_TOKEN, -1, token, "", false, false, false, List.of()));
     }
 
-    /** Whether a token belongs to what follows: a word with a small letter, which may name a group. */
+    /** Returns whether an argument follows the token: a word with a lower-case letter, or a named group. */
     private boolean followedByArgument() {
         int start = at;
         boolean more = text.charAt(at) == ' ' && !startsWith("[") && !startsWith("|") && !startsWith(")")
@@ -143,7 +143,7 @@ public final class Syntax {
         return new Argument(name, type, found ? keySpec : -1, "", "", false, false, false, List.of());
     }
 
-    /** With what may stand behind it: a version, dots. */
+    /** Parses the optional suffixes of an item: a version and an ellipsis. */
     private Argument ended(Argument item) {
         String since = "";
         if (takesHere("^")) {

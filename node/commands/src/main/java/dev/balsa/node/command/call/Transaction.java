@@ -10,7 +10,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A transaction is one command of the log, so nothing can come between its parts on any replica:
+ * A transaction is one command of the log, so no other command can interleave with it on any replica:
  *
  *     BALSA EXEC  watched   (database key id) * watched   (database words word * words) * commands
  *                 1         0 from         17             0 2        GET a
@@ -27,12 +27,14 @@ public final class Transaction {
     private int at;
     private int database;
 
-    /** Whether a command of an entry is a transaction. */
+    /** Returns whether a command of an entry is a transaction. */
     public static boolean isOne(CommandSpec spec) {
         return InternalCommand.isExec(spec.name());
     }
 
-    /** Begins to read; false if it is none that a frontend would make. {@code args} must stay as they are. */
+    /**
+     * Starts reading a transaction; returns false if it is malformed. {@code args} must not change while it is read.
+     */
     public boolean open(Args args, int databases) {
         all = args;
         commands = 0;
@@ -59,19 +61,19 @@ public final class Transaction {
         return true;
     }
 
-    /** How many commands it has. */
+    /** The number of commands. */
     public int commands() {
         return commands;
     }
 
-    /** Tells where the names of the watched keys stand. */
+    /** Reports the argument index of each watched key. */
     void watchedKeys(IntConsumer to) {
         for (int i = 0; i < watched; i++) {
             to.accept(watchedAt(i) + 1);
         }
     }
 
-    /** Whether no watched key has changed. */
+    /** Returns whether all watched keys are unchanged. */
     public boolean isUnchanged(ReplicaState state) {
         WatchMarks marks = state.marks();
         boolean unchanged = true;
@@ -83,7 +85,7 @@ public final class Transaction {
         return unchanged;
     }
 
-    /** As {@link #isUnchanged}; the watchers are gone afterwards. */
+    /** Like {@link #isUnchanged}, and also removes the watches. */
     public boolean admits(ReplicaState state) {
         boolean unchanged = isUnchanged(state);
         for (int i = 0; i < watched; i++) {
@@ -93,7 +95,7 @@ public final class Transaction {
         return unchanged;
     }
 
-    /** Makes {@code into} the next command; false after the last. */
+    /** Loads the next command into {@code into}; returns false if there is none. */
     public boolean next(Args into) {
         if (at >= all.count()) {
             return false;
@@ -108,14 +110,14 @@ public final class Transaction {
         return true;
     }
 
-    /** The database of the command that {@link #next} gave last. */
+    /** The database of the command that {@link #next} loaded last. */
     public int database() {
         return database;
     }
 
     /**
-     * The command that a transaction may run, or null: one that runs against the keyspace, with as many arguments as it
-     * wants.
+     * Returns the command, or null if a transaction may not run it. It must run against the keyspace and have a valid
+     * number of arguments.
      */
     public static @Nullable Command find(CommandTable commands, Args args, boolean reads) {
         Command command = commands.find(args);
@@ -136,7 +138,7 @@ public final class Transaction {
         return Decimal.isCanonical(all.array(), all.offset(i), all.length(i));
     }
 
-    /** -1 if it is none, or too large a one. */
+    /** Returns argument {@code i} as an int, or -1 if it is not an integer or is out of range. */
     private int number(int i) {
         long number = isNumber(i) ? id(i) : -1;
         return number != (int) number ? -1 : (int) number;

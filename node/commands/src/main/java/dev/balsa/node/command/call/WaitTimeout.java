@@ -2,9 +2,9 @@ package dev.balsa.node.command.call;
 
 import java.math.BigInteger;
 
-/** The timeout of a blocking command: seconds, with a fraction if need be; 0 = without end. */
+/** Parses the timeout of a blocking command: seconds, optionally fractional; 0 means no timeout. */
 public final class WaitTimeout {
-    /** What {@link #read} answers after it replied an error. */
+    /** Returned by {@link #read} after it has replied with an error. */
     public static final long INVALID = -1;
 
     private static final int MILLIS = 1000;
@@ -12,7 +12,7 @@ public final class WaitTimeout {
 
     private WaitTimeout() {}
 
-    /** Reads argument {@code i}: milliseconds rounded up, or INVALID after replying the error of Redis. */
+    /** Parses argument {@code i} into milliseconds, rounded up. Returns INVALID after replying with Redis' error. */
     public static long read(Call call, int i) {
         LongDouble seconds = LongDouble.parse(call.args().array(), call.args().offset(i), call.args().length(i));
         if (seconds == null) {

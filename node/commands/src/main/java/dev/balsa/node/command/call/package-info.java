@@ -1,4 +1,4 @@
-/** What every command is made of: its row, an execution with its arguments and its reply, and what happens around it. */
+/** The infrastructure shared by all commands: table rows, calls with their arguments and replies, and execution. */
 @NullMarked
 package dev.balsa.node.command.call;
 

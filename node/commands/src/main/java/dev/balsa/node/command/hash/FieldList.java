@@ -4,18 +4,18 @@ import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of {@code FIELDS numfields ...} among other options, which may stand before or behind it. Immutable.
+ * The position of {@code FIELDS numfields ...} among other options, which may precede or follow it. Immutable.
  *
- * @param first the argument of the first field
- * @param end the argument behind the last field or value
- * @param conditionAt the argument NX, XX, GT or LT of the HEXPIRE family; 0 if there is none
+ * @param first the index of the first field
+ * @param end the index after the last field or value
+ * @param conditionAt the index of NX, XX, GT or LT in the HEXPIRE family; 0 if there is none
  */
 record FieldList(int first, int end, int conditionAt) {
     static boolean isCondition(Args args, int i) {
         return args.is(i, "NX") || args.is(i, "XX") || args.is(i, "GT") || args.is(i, "LT");
     }
 
-    /** Reads the arguments of the HEXPIRE family behind the time; returns null if they are not valid. */
+    /** Parses the arguments of the HEXPIRE family after the time; returns null if they are invalid. */
     static @Nullable FieldList ofExpire(Args args) {
         int first = 0;
         int end = 0;

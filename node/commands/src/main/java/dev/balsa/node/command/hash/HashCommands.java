@@ -30,66 +30,70 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands on hashes. The table is the contents page; methods follow in its order. */
+/** Hash commands. The methods are in the order of the table. */
 public final class HashCommands {
     public static final List<Command> TABLE = table(
             write("hset", -4, HashCommands::hset, DENYOOM, FAST).of("hash").event("hset").key("RW UPDATE", 1)
                     .syntax("key field_value=(field value)...")
-                    .doc("2.0.0", "O(N), N = fields", "Sets fields of a hash, creating it if it is missing."),
+                    .doc("2.0.0", "O(N), N = fields",
+                            "Sets the values of fields in a hash. Creates the key if it does not exist."),
             write("hmset", -4, HashCommands::hmset, DENYOOM, FAST).of("hash").event("hset").key("RW UPDATE", 1)
                     .replaced("4.0.0", "`HSET` with multiple field-value pairs")
                     .syntax("key field_value=(field value)...")
-                    .doc("2.0.0", "O(N), N = fields", "Sets fields of a hash, creating it if it is missing."),
+                    .doc("2.0.0", "O(N), N = fields",
+                            "Sets the values of fields in a hash. Creates the key if it does not exist."),
             write("hsetnx", 4, HashCommands::hsetNx, DENYOOM, FAST).of("hash").event("hset").key("RW INSERT", 1)
                     .syntax("key field value")
-                    .doc("2.0.0", "O(1)", "Sets a field of a hash if the hash has no such field."),
+                    .doc("2.0.0", "O(1)", "Sets the value of a hash field only if the field does not exist."),
             read("hget", 3, HashCommands::hget, FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key field")
-                    .doc("2.0.0", "O(1)", "Replies with the value of a field of a hash."),
+                    .doc("2.0.0", "O(1)", "Returns the value of a hash field."),
             read("hmget", -3, HashCommands::hmget, FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key field...")
-                    .doc("2.0.0", "O(N), N = fields asked for", "Replies with the values of several fields of a hash."),
+                    .doc("2.0.0", "O(N), N = fields requested", "Returns the values of one or more hash fields."),
             read("hgetall", 2, HashCommands::hgetAll).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
-                    .doc("2.0.0", "O(N), N = fields", "Replies with all fields of a hash and their values."),
+                    .doc("2.0.0", "O(N), N = fields", "Returns all fields and values of a hash."),
             read("hkeys", 2, call -> replyAll(call, true, false)).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
-                    .doc("2.0.0", "O(N), N = fields", "Replies with the names of all fields of a hash."),
+                    .doc("2.0.0", "O(N), N = fields", "Returns all field names of a hash."),
             read("hvals", 2, call -> replyAll(call, false, true)).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output_order")
                     .syntax("key")
-                    .doc("2.0.0", "O(N), N = fields", "Replies with the values of all fields of a hash."),
+                    .doc("2.0.0", "O(N), N = fields", "Returns all values of a hash."),
             read("hlen", 2, HashCommands::hlen, FAST).of("hash").key("RO", 1)
                     .syntax("key")
-                    .doc("2.0.0", "O(1)", "Counts the fields of a hash."),
+                    .doc("2.0.0", "O(1)", "Returns the number of fields in a hash."),
             read("hexists", 3, HashCommands::hexists, FAST).of("hash").key("RO", 1)
                     .syntax("key field")
-                    .doc("2.0.0", "O(1)", "Tells whether a hash has a field."),
+                    .doc("2.0.0", "O(1)", "Returns whether a field exists in a hash."),
             write("hdel", -3, HashCommands::hdel, FAST).of("hash").event("hdel").key("RW DELETE", 1)
                     .syntax("key field...")
-                    .doc("2.0.0", "O(N), N = fields removed", "Removes fields of a hash, with the last one the hash."),
+                    .doc("2.0.0", "O(N), N = fields removed",
+                            "Deletes fields from a hash. Deletes the key if no fields remain."),
             read("hstrlen", 3, HashCommands::hstrlen, FAST).of("hash").key("RO", 1)
                     .syntax("key field")
-                    .doc("3.2.0", "O(1)", "Replies with the length of the value of a field of a hash."),
+                    .doc("3.2.0", "O(1)", "Returns the length of the value of a hash field."),
             write("hincrby", 4, HashCommands::hincrBy, DENYOOM, FAST).of("hash").event("hincrby")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key field increment:integer")
-                    .doc("2.0.0", "O(1)", "Adds a number to the integer in a field; a missing field counts as 0."),
+                    .doc("2.0.0", "O(1)", "Increments the integer value of a hash field. A missing field counts as 0."),
             write("hincrbyfloat", 4, HashCommands::hincrByFloat, DENYOOM, FAST).of("hash").event("hincrbyfloat")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key field increment:double")
                     .doc("2.6.0", "O(1)",
-                            "Adds a floating point number to the number in a field; a missing field counts as 0."),
+                            "Increments the floating-point value of a hash field. A missing field counts as 0."),
             read("hrandfield", -2, HashCommands::hrandField).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [options=(count:integer [WITHVALUES])]")
-                    .doc("6.2.0", "O(N), N = fields replied", "Replies with fields of a hash picked at random."),
+                    .doc("6.2.0", "O(N), N = fields returned", "Returns one or more random fields of a hash."),
             read("hscan", -3, HashCommands::hscan).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOVALUES^7.4.0]")
-                    .doc("2.8.0", "O(1) a call, O(N) for all fields", "Walks through the fields of a hash in steps."));
+                    .doc("2.8.0", "O(1) per call, O(N) for all fields",
+                            "Iterates over the fields and values of a hash."));
 
     private HashCommands() {}
 
@@ -108,7 +112,7 @@ public final class HashCommands {
         }
     }
 
-    /** How many fields are new, or -1 after replying an error. */
+    /** Sets the fields and returns how many are new, or -1 after replying with an error. */
     private static int put(Call call, String name) {
         Args args = call.args();
         if (args.count() % 2 == 1) {
@@ -326,8 +330,8 @@ public final class HashCommands {
     }
 
     /**
-     * The change stream gets the result of an increment of a field with a TTL. Redis would count from 0 once that time
-     * has passed, even while it loads an appendonly file.
+     * Writes the result of incrementing a field with a TTL to the change stream. Redis would otherwise count from 0
+     * once the field has expired, even while loading an append-only file.
      */
     private static void exportField(Call call, Object value, long expiryMillis) {
         byte[] key = call.args().copy(1);
@@ -422,9 +426,11 @@ public final class HashCommands {
         }
     }
 
-    // -- what most of them do -------------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /** The hash that argument 1 names, there or not, ready to be changed; null after replying an error. */
+    /**
+     * Opens the hash in argument 1 for writing, whether or not it exists. Returns null after replying with an error.
+     */
     static @Nullable Hashes open(Call call) {
         int ref = call.find(1);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.HASH)) {
@@ -435,13 +441,13 @@ public final class HashCommands {
         return hashes;
     }
 
-    /** Sets the field that argument {@code i} names to the argument behind it. */
+    /** Sets the field in argument {@code i} to the value in the next argument. */
     static boolean put(Hashes hashes, Args args, int i) {
         return hashes.put(
                 args.array(), args.offset(i), args.length(i), args.array(), args.offset(i + 1), args.length(i + 1));
     }
 
-    /** Whether the hash that was opened has the field that argument {@code i} names. */
+    /** Returns whether the open hash has the field in argument {@code i}. */
     static boolean finds(Hashes hashes, Args args, int i) {
         return hashes.exists() && finds(hashes, hashes.ref(), args, i);
     }

@@ -25,8 +25,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on the deadlines of a hash's fields (Redis 7.4), and those that read, set or remove fields at once with them
- * (8.0). The table is the contents page; methods follow in its order.
+ * Commands on the expiry times of hash fields (Redis 7.4), and those that also read, set or delete the fields (Redis
+ * 8.0). The methods are in the order of the table.
  */
 public final class HashExpireCommands {
     public static final List<Command> TABLE = table(
@@ -34,61 +34,66 @@ public final class HashExpireCommands {
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key seconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in seconds."),
+                    .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in seconds."),
             write("hpexpire", -6, call -> expire(call, Unit.MILLIS, "hpexpire"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key milliseconds:integer [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Sets the time to live of fields of a hash in milliseconds."),
+                    .doc("7.4.0", "O(N), N = fields", "Sets the time to live of hash fields in milliseconds."),
             write("hexpireat", -6, call -> expire(call, Unit.SECONDS_AT, "hexpireat"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key unix-time-seconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Sets the second at which fields of a hash die."),
+                    .doc("7.4.0", "O(N), N = fields",
+                            "Sets the expiry time of hash fields as a Unix timestamp in seconds."),
             write("hpexpireat", -6, call -> expire(call, Unit.MILLIS_AT, "hpexpireat"), DENYOOM, FAST).of("hash")
                     .event("hexpire").export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)] FIELDS "
                             + "fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Sets the millisecond at which fields of a hash die."),
+                    .doc("7.4.0", "O(N), N = fields",
+                            "Sets the expiry time of hash fields as a Unix timestamp in milliseconds."),
             read("httl", -5, call -> replyExpiries(call, true, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Replies with the time to live of fields of a hash in seconds."),
+                    .doc("7.4.0", "O(N), N = fields", "Returns the time to live of hash fields in seconds."),
             read("hpttl", -5, call -> replyExpiries(call, false, true), FAST).of("hash").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key FIELDS fields=(numfields:integer field...)")
                     .doc("7.4.0", "O(N), N = fields",
-                            "Replies with the time to live of fields of a hash in milliseconds."),
+                            "Returns the time to live of hash fields in milliseconds."),
             read("hexpiretime", -5, call -> replyExpiries(call, true, false), FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Replies with the second at which fields of a hash die."),
+                    .doc("7.4.0", "O(N), N = fields",
+                            "Returns the expiry time of hash fields as a Unix timestamp in seconds."),
             read("hpexpiretime", -5, call -> replyExpiries(call, false, false), FAST).of("hash").key("RO ACCESS", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Replies with the millisecond at which fields of a hash die."),
+                    .doc("7.4.0", "O(N), N = fields",
+                            "Returns the expiry time of hash fields as a Unix timestamp in milliseconds."),
             write("hpersist", -5, HashExpireCommands::hpersist, FAST).of("hash").event("hpersist")
                     .export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("7.4.0", "O(N), N = fields", "Removes the time to live of fields of a hash."),
+                    .doc("7.4.0", "O(N), N = fields", "Removes the expiry time of hash fields."),
             write("hgetdel", -5, HashExpireCommands::hgetDel, FAST).of("hash").event("hdel")
                     .export(Export.FIELDS).key("RW ACCESS DELETE", 1)
                     .syntax("key FIELDS fields=(numfields:integer field...)")
-                    .doc("8.0.0", "O(N), N = fields", "Replies with the values of fields of a hash and removes them."),
+                    .doc("8.0.0", "O(N), N = fields", "Returns the values of hash fields and deletes the fields."),
             write("hgetex", -5, HashExpireCommands::hgetEx, FAST).of("hash").event("hexpire")
                     .export(Export.FIELDS).key("RW ACCESS UPDATE", 1)
                     .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
                             + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)] "
                             + "FIELDS fields=(numfields:integer field...)")
                     .doc("8.0.0", "O(N), N = fields",
-                            "Replies with the values of fields of a hash and changes their time to live."),
+                            "Returns the values of hash fields and optionally changes their expiry time."),
             write("hsetex", -6, HashExpireCommands::hsetEx, DENYOOM, FAST).of("hash").event("hset")
                     .export(Export.FIELDS).key("RW UPDATE", 1)
                     .syntax("key [key-condition=(NX | XX)^9.1.0] [condition=(FNX | FXX)] [expiration=(EX "
                             + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | KEEPTTL)] FIELDS fields=(numfields:integer "
                             + "data=(field value)...)")
-                    .doc("8.0.0", "O(N), N = fields", "Sets fields of a hash together with their time to live."));
+                    .doc("8.0.0", "O(N), N = fields",
+                            "Sets the values of hash fields and optionally their expiry time."));
 
-    /** Latest deadline of a field, in milliseconds since 1970: Redis keeps two of 48 bits free. */
+    /** The latest expiry time of a field, in milliseconds since 1970. Redis reserves two of its 48 bits. */
     static final long DEADLINE_MAX_MILLIS = (1L << 46) - 1;
 
     private static final int NO_FIELD = -2;
@@ -97,7 +102,7 @@ public final class HashExpireCommands {
     private static final int CHANGED = 1;
     private static final int DELETED = 2;
 
-    /** What {@link #readExpiry} answers after it has replied an error. */
+    /** Returned by {@link #readExpiry} after it has replied with an error. */
     private static final long INVALID = -1;
 
     private HashExpireCommands() {}
@@ -142,7 +147,10 @@ public final class HashExpireCommands {
         return setExpiry(call, hashes, i, deadline) ? CHANGED : DELETED;
     }
 
-    /** Whether the condition in an argument holds; without a deadline a field lives for ever. */
+    /**
+     * Returns whether the condition in an argument holds. A field without an expiry time counts as having an infinite
+     * TTL.
+     */
     private static boolean holds(Args args, int at, long old, long deadline) {
         if (args.is(at, "NX")) {
             return old == 0;
@@ -153,7 +161,7 @@ public final class HashExpireCommands {
         return args.is(at, "GT") ? old != 0 && deadline > old : old == 0 || deadline < old;
     }
 
-    /** Sets the deadline of a field that is there; false if that has passed, so that the field is removed. */
+    /** Sets the expiry time of an existing field. If the time is in the past, deletes the field and returns false. */
     private static boolean setExpiry(Call call, Hashes hashes, int i, long deadline) {
         Args args = call.args();
         if (call.isPast(deadline)) {
@@ -279,9 +287,9 @@ public final class HashExpireCommands {
         call.reply().integer(1);
     }
 
-    // -- what some of them do -------------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /** Changes the field that an argument names, and replies of it. */
+    /** Changes the field in an argument and writes its element of the reply. */
     @FunctionalInterface
     private interface FieldChange {
         void run(Hashes hashes, int i);
@@ -304,7 +312,7 @@ public final class HashExpireCommands {
         }
     }
 
-    /** Replies with the value of the field that argument {@code i} names, or nil and answers false. */
+    /** Replies with the value of the field in argument {@code i}, or replies nil and returns false. */
     private static boolean repliesValue(Call call, Hashes hashes, int i) {
         if (!HashCommands.finds(hashes, call.args(), i)) {
             call.reply().nil();
@@ -315,8 +323,8 @@ public final class HashExpireCommands {
     }
 
     /**
-     * Reads {@code FIELDS numfields field ...} from argument {@code i} to the end; returns the argument of the first
-     * field, or -1 after replying the error of Redis.
+     * Parses {@code FIELDS numfields field ...} from argument {@code i} to the end. Returns the index of the first
+     * field, or -1 after replying with Redis' error.
      */
     private static int readFields(Call call, int i, String notPositive) {
         Args args = call.args();
@@ -343,8 +351,8 @@ public final class HashExpireCommands {
     }
 
     /**
-     * Reads argument {@code i} as milliseconds since 1970, past or not, or replies the error of Redis and answers
-     * {@link #INVALID}.
+     * Parses argument {@code i} into milliseconds since 1970, possibly in the past, or replies with Redis' error and
+     * returns {@link #INVALID}.
      */
     static long readExpiry(Call call, int i, Unit unit, String name) {
         if (!call.readsInteger(i)) {
@@ -365,7 +373,7 @@ public final class HashExpireCommands {
             call.reply().error(CommandError.expireTime(name));
             return INVALID;
         }
-        // The first moment there is stands for all that have passed before it: 0 would mean "no deadline".
+        // Use 1 as the earliest time, because 0 means "no expiry".
         return Math.max(1, time * (unit.isInSeconds() ? 1000 : 1) + now);
     }
 }

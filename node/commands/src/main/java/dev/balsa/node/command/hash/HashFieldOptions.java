@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of HGETEX and HSETEX. Immutable.
  *
- * @param deadlineMillis what the fields' deadline becomes (it may have passed), 0 = none was given
+ * @param deadlineMillis the new expiry time of the fields, possibly in the past; 0 if none was given
  * @param persist whether PERSIST was given
  * @param keepTtl whether KEEPTTL was given
  * @param condition FNX or FXX
- * @param keyCondition NX or XX, which Valkey has for the key itself
- * @param firstField the argument of the first field
- * @param end the argument behind the last field or value
+ * @param keyCondition NX or XX, Valkey's conditions on the key itself
+ * @param firstField the index of the first field
+ * @param end the index after the last field or value
  */
 record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, Condition condition,
         Condition keyCondition, int firstField, int end) {
-    /** On what HSETEX depends. */
+    /** A precondition of HSETEX. */
     enum Condition {
         NONE,
         ALL_EXIST,
         NONE_EXISTS
     }
 
-    /** Reads the options of HSETEX ({@code sets}) or HGETEX; null after replying the error of Redis. */
+    /** Parses the options of HSETEX ({@code sets}) or HGETEX. Returns null after replying with Redis' error. */
     static @Nullable HashFieldOptions read(Call call, boolean sets) {
         Args args = call.args();
         long deadline = 0;
@@ -97,7 +97,7 @@ record HashFieldOptions(long deadlineMillis, boolean persist, boolean keepTtl, C
         return args.is(i, "PXAT") ? Unit.MILLIS_AT : null;
     }
 
-    /** Below cluster level 3 the fields must reach to the last argument. */
+    /** Below cluster version 3 the fields must extend to the last argument. */
     private static @Nullable FieldList readFields(Call call, int i, int argumentsOfField) {
         Args args = call.args();
         if (i + 1 == args.count()) {

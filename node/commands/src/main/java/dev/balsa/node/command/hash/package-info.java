@@ -1,4 +1,4 @@
-/** Hashes and the deadlines of their fields. */
+/** Commands on hashes and on the expiry times of their fields. */
 @NullMarked
 package dev.balsa.node.command.hash;
 

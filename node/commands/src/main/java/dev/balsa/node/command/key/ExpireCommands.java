@@ -15,7 +15,7 @@ import dev.balsa.node.command.call.Export;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Commands on the deadlines of keys. The table is the contents page; methods follow in its order. */
+/** Commands on the expiry times of keys. The methods are in the order of the table. */
 public final class ExpireCommands {
     public static final List<Command> TABLE = table(
             write("expire", -3, call -> expire(call, "expire", true, call.nowMillis()), FAST).of("generic")
@@ -29,30 +29,30 @@ public final class ExpireCommands {
             write("expireat", -3, call -> expire(call, "expireat", true, 0), FAST).of("generic").eventOrDel("expire")
                     .export(Export.TIMED).key("RW UPDATE", 1)
                     .syntax("key unix-time-seconds:unix-time [condition=(NX | XX | GT | LT)^7.0.0]")
-                    .doc("1.2.0", "O(1)", "Sets the moment a key dies, in seconds since 1970."),
+                    .doc("1.2.0", "O(1)", "Sets the expiry time of a key as a Unix timestamp in seconds."),
             write("pexpireat", -3, call -> expire(call, "pexpireat", false, 0), FAST).of("generic").eventOrDel("expire")
                     .export(Export.TIMED).key("RW UPDATE", 1)
                     .syntax("key unix-time-milliseconds:unix-time [condition=(NX | XX | GT | LT)^7.0.0]")
-                    .doc("2.6.0", "O(1)", "Sets the moment a key dies, in milliseconds since 1970."),
+                    .doc("2.6.0", "O(1)", "Sets the expiry time of a key as a Unix timestamp in milliseconds."),
             read("ttl", 2, call -> replyExpiry(call, call.nowMillis(), true), FAST).of("generic").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
-                    .doc("1.0.0", "O(1)", "Replies with the time to live of a key in seconds."),
+                    .doc("1.0.0", "O(1)", "Returns the time to live of a key in seconds."),
             read("pttl", 2, call -> replyExpiry(call, call.nowMillis(), false), FAST).of("generic")
                     .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
-                    .doc("2.6.0", "O(1)", "Replies with the time to live of a key in milliseconds."),
+                    .doc("2.6.0", "O(1)", "Returns the time to live of a key in milliseconds."),
             read("expiretime", 2, call -> replyExpiry(call, 0, true), FAST).of("generic").key("RO ACCESS", 1)
                     .syntax("key")
-                    .doc("7.0.0", "O(1)", "Replies with the moment a key dies, in seconds since 1970."),
+                    .doc("7.0.0", "O(1)", "Returns the expiry time of a key as a Unix timestamp in seconds."),
             read("pexpiretime", 2, call -> replyExpiry(call, 0, false), FAST).of("generic").key("RO ACCESS", 1)
                     .syntax("key")
-                    .doc("7.0.0", "O(1)", "Replies with the moment a key dies, in milliseconds since 1970."),
+                    .doc("7.0.0", "O(1)", "Returns the expiry time of a key as a Unix timestamp in milliseconds."),
             write("persist", 2, ExpireCommands::persist, FAST).of("generic").eventOrDel("persist")
                     .key("RW UPDATE", 1)
                     .syntax("key")
-                    .doc("2.2.0", "O(1)", "Takes the time to live off a key."));
+                    .doc("2.2.0", "O(1)", "Removes the expiry time of a key."));
 
     private static final int NX = 1;
     private static final int XX = 2;
@@ -93,7 +93,7 @@ public final class ExpireCommands {
         call.reply().integer(1);
     }
 
-    // TTL, PTTL, EXPIRETIME or PEXPIRETIME key: -1 without a deadline, -2 without a key; seconds are rounded
+    // TTL, PTTL, EXPIRETIME or PEXPIRETIME key: -1 without an expiry time, -2 for a missing key; seconds are rounded
     private static void replyExpiry(Call call, long base, boolean inSeconds) {
         int ref = call.peek(1);
         if (ref == MISSING) {
@@ -106,7 +106,7 @@ public final class ExpireCommands {
             return;
         }
         long millis = Math.max(deadline - base, 0);
-        // Not (millis + 500) / 1000, which overflows for deadlines at the end of time.
+        // (millis + 500) / 1000 would overflow for expiry times near Long.MAX_VALUE.
         call.reply().integer(inSeconds ? millis / 1000 + millis % 1000 / 500 : millis);
     }
 
@@ -120,7 +120,7 @@ public final class ExpireCommands {
         call.reply().integer(had ? 1 : 0);
     }
 
-    /** The conditions from argument 3 on as bits, or -1 after replying the error of Redis. */
+    /** Returns the conditions from argument 3 on as a bit mask, or -1 after replying with Redis' error. */
     private static int conditions(Call call) {
         Args args = call.args();
         int bits = 0;
@@ -149,7 +149,9 @@ public final class ExpireCommands {
         return bits;
     }
 
-    /** Whether the deadline may change from {@code current} (0 = none, which counts as never) to {@code next}. */
+    /**
+     * Returns whether the expiry time may change from {@code current} (0 = none, treated as infinite) to {@code next}.
+     */
     private static boolean holds(int conditions, long current, long next) {
         boolean none = current == 0;
         return ((conditions & NX) == 0 || none)

@@ -7,15 +7,15 @@ import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamGroup;
 
 /**
- * What INFO counts as {@code lazyfreed_objects}: the same values as in Redis, where UNLINK frees a small value at once.
- * Here memory is given back in slices either way.
+ * Decides which values INFO counts as {@code lazyfreed_objects}. The rule is that of Redis, where UNLINK frees a small
+ * value immediately. Balsa frees memory incrementally in both cases.
  */
 final class FreeEffort {
     private static final long SMALL = 64;
 
     private FreeEffort() {}
 
-    /** Whether the value behind {@code ref}, of the key that argument {@code i} names, has more than a few parts. */
+    /** Returns whether the value at {@code ref}, of the key in argument {@code i}, has more than a few parts. */
     static boolean isLarge(Call call, int i, int ref) {
         Database db = call.db();
         return db.isLarge(ref) && switch (db.type(ref)) {

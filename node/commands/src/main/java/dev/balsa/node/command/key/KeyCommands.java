@@ -32,43 +32,44 @@ import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Commands on keys, whatever their values. The table is the contents page; methods follow in its order. */
+/** Commands on keys of any type. The methods are in the order of the table. */
 public final class KeyCommands {
     public static final List<Command> TABLE = table(
             write("del", -2, KeyCommands::del).of("generic").eventOrDel("del").keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys and their nested items",
-                            "Removes keys. Atomic across groups with cross-group-atomicity atomic."),
+                            "Deletes keys. Atomic across groups if cross-group-atomicity is atomic."),
             write("unlink", -2, KeyCommands::unlink, FAST).of("generic").eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
-                    .doc("4.0.0", "O(1) a key, freeing is done later",
-                            "Removes keys and frees their memory later."
-                                    + " Atomic across groups with cross-group-atomicity atomic."),
+                    .doc("4.0.0", "O(1) per key; memory is freed asynchronously",
+                            "Deletes keys and frees their memory asynchronously. Atomic across groups if"
+                                    + " cross-group-atomicity is atomic."),
             read("exists", -2, KeyCommands::exists, FAST).of("generic").keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
-                    .doc("1.0.0", "O(N), N = keys", "Counts how many of the given keys exist."),
+                    .doc("1.0.0", "O(N), N = keys", "Returns how many of the given keys exist."),
             read("touch", -2, KeyCommands::touch, FAST).of("generic").keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
-                    .doc("3.2.1", "O(N), N = keys", "Notes an access to keys and counts how many exist."),
+                    .doc("3.2.1", "O(N), N = keys",
+                            "Updates the last access time of keys and returns how many of them exist."),
             read("type", 2, KeyCommands::type, FAST).of("generic").key("RO", 1)
                     .syntax("key")
-                    .doc("1.0.0", "O(1)", "Replies with the type of the value of a key."),
+                    .doc("1.0.0", "O(1)", "Returns the type of the value of a key."),
             write("rename", 3, KeyCommands::rename).of("generic")
                     .events(moved -> announceMoved(moved, "rename_from", "rename_to"))
                     .key("RW ACCESS DELETE", 1).key("OW UPDATE", 2)
                     .syntax("key newkey:key@1")
-                    .doc("1.0.0", "O(1)", "Renames a key, replacing the one that has the new name."),
+                    .doc("1.0.0", "O(1)", "Renames a key and overwrites the destination."),
             write("renamenx", 3, KeyCommands::renameNx, FAST).of("generic")
                     .events(moved -> announceMoved(moved, "rename_from", "rename_to"))
                     .key("RW ACCESS DELETE", 1)
                     .key("OW INSERT", 2)
                     .syntax("key newkey:key@1")
-                    .doc("1.0.0", "O(1)", "Renames a key if no key has the new name."),
+                    .doc("1.0.0", "O(1)", "Renames a key only if the destination does not exist."),
             write("copy", -3, KeyCommands::copy, DENYOOM).of("generic")
                     .events(placed -> announcePlaced(placed, "copy_to")).key("RO ACCESS", 1).key("OW UPDATE", 2)
                     .syntax("source:key destination:key@1 [DB destination-db:integer] [REPLACE]")
@@ -80,7 +81,7 @@ public final class KeyCommands {
                     .doc("1.0.0", "O(1)", "Moves a key to another database."),
             read("dump", 2, KeyCommands::dump).of("generic").key("RO ACCESS", 1).tips("nondeterministic_output")
                     .syntax("key")
-                    .doc("2.6.0", "O(N), N = size of the value", "Replies with the value of a key in serialized form."),
+                    .doc("2.6.0", "O(N), N = size of the value", "Returns the serialized value of a key."),
             write("restore", -4, KeyCommands::restore, DENYOOM).of("generic")
                     .events(placed -> announcePlaced(placed, "restore")).export(Export.TIMED).acl("dangerous")
                     .key("OW UPDATE", 1)
@@ -89,35 +90,35 @@ public final class KeyCommands {
                     .doc("2.6.0", "O(N), N = size of the value", "Creates a key from a serialized value."),
             read("randomkey", 1, KeyCommands::randomKey).of("generic")
                     .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
-                    .doc("1.0.0", "O(1)", "Replies with the name of a key picked at random."),
+                    .doc("1.0.0", "O(1)", "Returns a random key name."),
             read("keys", 2, KeyCommands::keys).of("generic").acl("dangerous")
                     .tips("request_policy:all_shards", "nondeterministic_output_order")
                     .syntax("pattern")
-                    .doc("1.0.0", "O(N), N = keys in the database", "Replies with all key names that match a pattern."),
+                    .doc("1.0.0", "O(N), N = keys in the database", "Returns all key names that match a pattern."),
             read("scan", -2, KeyCommands::scan).of("generic")
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
-                    .doc("2.8.0", "O(1) a call, O(N) for all keys",
-                            "Walks through the key names of a database in steps."),
+                    .doc("2.8.0", "O(1) per call, O(N) for all keys",
+                            "Iterates over the key names of the database."),
             read("dbsize", 1, KeyCommands::dbSize, FAST).of("server").acl("keyspace")
                     .tips("request_policy:all_shards", "response_policy:agg_sum")
-                    .doc("1.0.0", "O(1)", "Counts the keys of the database."),
+                    .doc("1.0.0", "O(1)", "Returns the number of keys in the database."),
             write("flushdb", -1, KeyCommands::flushDb).of("server").acl("keyspace", "dangerous")
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
-                    .doc("1.0.0", "O(1), freeing is done later", "Removes all keys of the database."),
+                    .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of the current database."),
             write("flushall", -1, KeyCommands::flushAll).of("server").acl("keyspace", "dangerous")
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
-                    .doc("1.0.0", "O(1), freeing is done later", "Removes all keys of all databases."),
+                    .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of all databases."),
             write("swapdb", 3, KeyCommands::swapDb, FAST).of("server").acl("keyspace", "dangerous")
                     .syntax("index1:integer index2:integer")
-                    .doc("4.0.0", "O(1)", "Exchanges two databases."));
+                    .doc("4.0.0", "O(1)", "Swaps two databases."));
 
-    /** Between a leader and its group. */
+    /** Proposed by a leader to its own group. */
     public static final Row EVICT = write("evict", -4, KeyCommands::evict, NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = keys", "Removes keys because memory is full.");
+            .doc("7.2.0", "O(N), N = keys", "Evicts keys to free memory.");
 
     private KeyCommands() {}
 
@@ -183,7 +184,7 @@ public final class KeyCommands {
         for (int i = 1; i < call.args().count(); i++) {
             int ref = call.peek(i);
             if (ref != MISSING) {
-                call.db().touch(ref); // Also for a client with NO-TOUCH: it says so.
+                call.db().touch(ref); // TOUCH records an access even for a client with NO-TOUCH.
                 found++;
             }
         }
@@ -410,7 +411,7 @@ public final class KeyCommands {
         call.reply().ok();
     }
 
-    /** Both ways free memory later and in slices, so the option is only checked. */
+    /** Memory is freed incrementally in the background with either option, so the option is only validated. */
     private static boolean readsFlushOption(Call call) {
         Args args = call.args();
         if (args.count() == 1 || (args.count() == 2 && (args.is(1, "ASYNC") || args.is(1, "SYNC")))) {
@@ -420,7 +421,7 @@ public final class KeyCommands {
         return false;
     }
 
-    /** Copies value and deadline to the key that argument {@code to} names, replacing what is there. */
+    /** Moves the value and its expiry time to the key in argument {@code to}, replacing any existing value. */
     private static void move(Call call, int ref, Database target, int to) {
         Args args = call.args();
         call.db().move(ref, target, args.array(), args.offset(to), args.length(to));
@@ -431,7 +432,7 @@ public final class KeyCommands {
         call.db().copy(ref, target, args.array(), args.offset(to), args.length(to));
     }
 
-    /** Index of a database, or -1 after replying the error of Redis. */
+    /** Returns the database index in argument {@code i}, or -1 after replying with Redis' error. */
     private static int readDatabase(Call call, int i) {
         if (!call.readsInt(i)) {
             return -1;
@@ -456,7 +457,7 @@ public final class KeyCommands {
 
     // -- events ---------------------------------------------------------------------------------------------------
 
-    /** The key that is there now is the one that it became. */
+    /** Emits the events of a move. The changed key that still exists is the destination. */
     private static void announceMoved(KeyspaceEvents events, String from, String to) {
         events.eachThereIsNew();
         events.changes().stream().filter(events::isGone)
@@ -465,7 +466,7 @@ public final class KeyCommands {
                 .forEach(change -> events.event(change, KeyspaceEvents.GENERIC, to));
     }
 
-    /** Whatever was there was removed, so it is new. */
+    /** Any previous value was removed first, so the key always counts as new. */
     private static void announcePlaced(KeyspaceEvents events, String event) {
         events.eachThereIsNew();
         events.changes().forEach(

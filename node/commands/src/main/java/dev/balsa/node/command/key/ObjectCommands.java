@@ -15,11 +15,11 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.ValueType;
 import java.util.List;
 
-/** Subcommands of OBJECT: how a value is kept. The table is the contents page; methods follow in its order. */
+/** The subcommands of OBJECT, which inspect how a value is stored. The methods are in the order of the table. */
 public final class ObjectCommands {
     public static final List<Command> TABLE = table(
             container("object", -2).group("generic")
-                    .doc("2.2.3", "depends on the subcommand", "Tells how a value is kept.").subs(
+                    .doc("2.2.3", "depends on the subcommand", "Inspects how a value is stored.").subs(
                     read("encoding", 3, ObjectCommands::encoding).of("generic").silent().key("RO", 2)
                             .tips("nondeterministic_output")
                             .syntax("key")
@@ -86,7 +86,7 @@ public final class ObjectCommands {
         }
     }
 
-    /** Redis keeps one object for each small number and never counts its references. */
+    /** Redis shares one object for each small integer and does not count its references. */
     private static boolean isShared(Database db, int ref) {
         return db.type(ref) == ValueType.STRING
                 && db.isInteger(ref)

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param frequency -1 = not given
  */
 record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, int frequency) {
-    /** The options from argument 4 on, or null after replying the error of Redis. */
+    /** Parses the options from argument 4 on. Returns null after replying with Redis' error. */
     static @Nullable RestoreOptions parse(Call call) {
         Args args = call.args();
         boolean replace = false;
@@ -44,7 +44,7 @@ record RestoreOptions(boolean replace, boolean absoluteTtl, long idleSeconds, in
         return new RestoreOptions(replace, absoluteTtl, idleSeconds, frequency);
     }
 
-    /** Sets the access statistics of the key that was restored, as far as they are given and kept. */
+    /** Sets the access statistics of the restored key, if they were given and the eviction policy tracks them. */
     void note(Database db, int ref) {
         if (idleSeconds >= 0) {
             db.setIdleSeconds(ref, idleSeconds);

@@ -21,12 +21,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * SORT copies the elements out of memory side by side, looks their weights up, and sorts their numbers. Where Redis
- * leaves the order of equal elements open, here the order in the value decides (the sort is stable), so all replicas
- * store the same; and texts are compared byte by byte, whatever the locale.
+ * SORT copies the elements into one contiguous buffer, looks up their weights, and sorts their indexes. Redis leaves
+ * the order of equal elements unspecified. Here the sort is stable, so that all replicas store the same result, and
+ * strings are compared bytewise regardless of the locale.
  */
 
-/** One SORT: its options, then the work. Used once. */
+/** One execution of SORT: parses the options, then sorts. Used once. */
 final class Sort {
     private final Call call;
     private boolean descending;
@@ -74,7 +74,7 @@ final class Sort {
                 storeAt = ++i;
             } else if (args.is(i, "BY") && behind >= 1) {
                 by = new SortPattern(args.copy(++i));
-                // As in Redis, one BY without a star is enough.
+                // As in Redis, a single BY pattern without an asterisk disables sorting.
                 unsorted |= !by.hasStar();
             } else if (args.is(i, "GET") && behind >= 1) {
                 gets.add(new SortPattern(args.copy(++i)));
@@ -125,7 +125,7 @@ final class Sort {
         }
     }
 
-    /** Whether a pattern leads to a key that is not part of the cross-group transaction. */
+    /** Returns whether a pattern refers to a key that is not part of the cross-group transaction. */
     private boolean leadsAway(@Nullable SortPattern pattern) {
         for (int i = 0; pattern != null && pattern.hasStar() && i < elements.count(); i++) {
             byte[] key = pattern.key(element(i));
@@ -150,8 +150,8 @@ final class Sort {
     }
 
     /**
-     * A set has no order that a list could be stored in: without another it is that of the bytes, as in Redis. So it is
-     * in scripts.
+     * A set has no defined order. As in Redis, it is sorted bytewise if no order is requested and the result is stored
+     * or returned to a script.
      */
     private void addSet(int ref) {
         boolean inScript = call.context().inScript() && call.context().isAs72();
@@ -188,7 +188,7 @@ final class Sort {
 
     // -- order ----------------------------------------------------------------------------------------------------
 
-    /** The elements in order; none if one is to be a number and is not. */
+    /** Returns the element indexes in order, or an empty array if a numeric sort finds an invalid number. */
     private int[] order() {
         SortPattern pattern = by;
         if (unsorted) {
@@ -227,7 +227,7 @@ final class Sort {
         return sorted;
     }
 
-    /** Gives each element the number that it or its weight is; false if one is none. */
+    /** Sets the score of each element from the element or its weight; returns false if one is not a number. */
     private boolean readScores() {
         for (int i = 0; i < elements.count(); i++) {
             double score;
@@ -254,7 +254,10 @@ final class Sort {
         return weight != null && (weight.length == 0 || weight[0] == 0);
     }
 
-    /** What C's strtod makes of the text, up to a zero byte; NaN if it does not end there. No text is 0. */
+    /**
+     * Parses the text up to a zero byte as C's strtod does. Returns NaN if characters remain, and 0 for an empty
+     * string.
+     */
     private static double number(byte[] text, int offset, int length) {
         int end = offset;
         while (end < offset + length && text[end] != 0) {
@@ -267,7 +270,7 @@ final class Sort {
         return end == offset ? 0 : Score.parse(text, from, end - from);
     }
 
-    // -- what becomes of it ---------------------------------------------------------------------------------------
+    // -- output ---------------------------------------------------------------------------------------------------
 
     private void reply(int[] order, int from, int to) {
         RespWriter reply = call.reply();

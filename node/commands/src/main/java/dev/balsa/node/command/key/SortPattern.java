@@ -7,8 +7,9 @@ import dev.balsa.node.engine.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What SORT's BY and GET name: {@code #} is the element itself, {@code weight_*} the string under the key that the
- * element makes of it, {@code object_*->field} the field of a hash. Without a star it is nothing. Immutable.
+ * A BY or GET pattern of SORT. {@code #} is the element itself, {@code weight_*} is the string at the key formed by
+ * substituting the element, and {@code object_*->field} is a hash field. Any other pattern without an asterisk has no
+ * value. Immutable.
  */
 final class SortPattern {
     private final byte[] text;
@@ -23,7 +24,7 @@ final class SortPattern {
         keyEnd = star < 0 ? text.length : keyEnd(text, star);
     }
 
-    /** Whether keys depend on the elements. */
+    /** Returns whether the key depends on the element. */
     boolean hasStar() {
         return star >= 0;
     }
@@ -50,7 +51,7 @@ final class SortPattern {
         return db.type(ref) == ValueType.STRING ? Strings.bytes(db, ref) : null;
     }
 
-    /** The key that an element leads to, if it {@link #hasStar}. */
+    /** Returns the key for an element. Requires {@link #hasStar}. */
     byte[] key(byte[] element) {
         byte[] key = new byte[keyEnd - 1 + element.length];
         System.arraycopy(text, 0, key, 0, star);
@@ -59,7 +60,7 @@ final class SortPattern {
         return key;
     }
 
-    /** A field is named behind an arrow that is not at the very end. */
+    /** A field name follows the arrow, unless the arrow ends the pattern. */
     private static int keyEnd(byte[] text, int star) {
         for (int i = star + 1; i + 2 < text.length; i++) {
             if (text[i] == '-' && text[i + 1] == '>') {

@@ -23,61 +23,63 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on one list. The table is the contents page; methods follow in its order. Those that move or pop among
- * several lists are in {@link ListPopCommands}.
+ * Commands on a single list. The methods are in the order of the table. Commands that move or pop across several lists
+ * are in {@link ListPopCommands}.
  */
 public final class ListCommands {
     public static final List<Command> TABLE = table(
             write("lpush", -3, call -> push(call, true, true), DENYOOM, FAST).of("list")
                     .event("lpush").key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("1.0.0", "O(1) an element", "Adds elements at the beginning of a list, creating it."),
+                    .doc("1.0.0", "O(1) per element",
+                            "Prepends elements to a list. Creates the key if it does not exist."),
             write("rpush", -3, call -> push(call, false, true), DENYOOM, FAST).of("list")
                     .event("rpush").key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("1.0.0", "O(1) an element", "Adds elements at the end of a list, creating it."),
+                    .doc("1.0.0", "O(1) per element",
+                            "Appends elements to a list. Creates the key if it does not exist."),
             write("lpushx", -3, call -> push(call, true, false), DENYOOM, FAST).of("list").event("lpush")
                     .key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("2.2.0", "O(1) an element", "Adds elements at the beginning of a list that exists."),
+                    .doc("2.2.0", "O(1) per element", "Prepends elements to a list only if the list exists."),
             write("rpushx", -3, call -> push(call, false, false), DENYOOM, FAST).of("list").event("rpush")
                     .key("RW INSERT", 1)
                     .syntax("key element...")
-                    .doc("2.2.0", "O(1) an element", "Adds elements at the end of a list that exists."),
+                    .doc("2.2.0", "O(1) per element", "Appends elements to a list only if the list exists."),
             write("lpop", -2, call -> pop(call, true, "lpop"), FAST).of("list").event("lpop").key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer^6.2.0]")
-                    .doc("1.0.0", "O(N), N = elements replied", "Removes and replies the first elements of a list."),
+                    .doc("1.0.0", "O(N), N = elements returned", "Removes and returns the first elements of a list."),
             write("rpop", -2, call -> pop(call, false, "rpop"), FAST).of("list")
                     .event("rpop").key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer^6.2.0]")
-                    .doc("1.0.0", "O(N), N = elements replied", "Removes and replies the last elements of a list."),
+                    .doc("1.0.0", "O(N), N = elements returned", "Removes and returns the last elements of a list."),
             read("llen", 2, ListCommands::llen, FAST).of("list").key("RO", 1)
                     .syntax("key")
-                    .doc("1.0.0", "O(1)", "Replies with the number of elements of a list."),
+                    .doc("1.0.0", "O(1)", "Returns the length of a list."),
             read("lrange", 4, ListCommands::lrange).of("list").key("RO ACCESS", 1)
                     .syntax("key start:integer stop:integer")
-                    .doc("1.0.0", "O(log N + M), N = elements, M = elements replied",
-                            "Replies with the elements of a list between two indices."),
+                    .doc("1.0.0", "O(log N + M), N = elements, M = elements returned",
+                            "Returns a range of elements of a list."),
             read("lindex", 3, ListCommands::lindex).of("list").key("RO ACCESS", 1)
                     .syntax("key index:integer")
-                    .doc("1.0.0", "O(log N), N = elements", "Replies with the element of a list at an index."),
+                    .doc("1.0.0", "O(log N), N = elements", "Returns the element at an index of a list."),
             write("lset", 4, ListCommands::lset, DENYOOM).of("list").event("lset").key("RW UPDATE", 1)
                     .syntax("key index:integer element")
-                    .doc("1.0.0", "O(log N), N = elements", "Replaces the element of a list at an index."),
+                    .doc("1.0.0", "O(log N), N = elements", "Sets the element at an index of a list."),
             write("linsert", 5, ListCommands::linsert, DENYOOM).of("list").event("linsert").key("RW INSERT", 1)
                     .syntax("key where=(BEFORE | AFTER) pivot element")
-                    .doc("2.2.0", "O(N), N = elements before the one that is searched for",
-                            "Inserts an element before or after another one of a list."),
+                    .doc("2.2.0", "O(N), N = elements before the pivot",
+                            "Inserts an element before or after another element of a list."),
             write("lrem", 4, ListCommands::lrem).of("list").event("lrem").key("RW DELETE", 1)
                     .syntax("key count:integer element")
-                    .doc("1.0.0", "O(N), N = elements", "Removes elements that equal a value from a list."),
+                    .doc("1.0.0", "O(N), N = elements", "Removes occurrences of an element from a list."),
             write("ltrim", 4, ListCommands::ltrim).of("list").event("ltrim").key("RW DELETE", 1)
                     .syntax("key start:integer stop:integer")
                     .doc("1.0.0", "O(N), N = elements removed",
-                            "Removes the elements of a list that are not between two indices."),
+                            "Trims a list to a range of elements."),
             read("lpos", -3, ListCommands::lpos).of("list").key("RO ACCESS", 1)
                     .syntax("key element [RANK rank:integer] [COUNT num-matches:integer] [MAXLEN len:integer]")
-                    .doc("6.0.6", "O(N), N = elements", "Finds the indices of elements that equal a value."));
+                    .doc("6.0.6", "O(N), N = elements", "Returns the indexes of matching elements in a list."));
 
     private ListCommands() {}
 
@@ -138,7 +140,7 @@ public final class ListCommands {
         } else if (!call.replyIfWrongType(ref, ValueType.LIST) && call.readsInteger(2)) {
             Args args = call.args();
             Lists list = call.list(1, ref);
-            // Redis cuts the index to 32 bits, and a replay must do what the source did.
+            // Redis truncates the index to 32 bits, and a replay must match the source.
             long index = index(call.isReplay() && call.isLevel3() ? (int) call.number() : call.number(), list.size());
             if (index < 0) {
                 call.reply().error(INDEX);
@@ -160,7 +162,7 @@ public final class ListCommands {
         int ref = call.findOrZero(1, ValueType.LIST);
         if (ref != MISSING) {
             Lists list = call.list(1, ref);
-            // Redis makes the list large before it knows whether the pivot is there.
+            // Redis converts the list to a quicklist before it looks for the pivot.
             list.willAdd(args.length(4), 1);
             long index = 0;
             long p = list.seek(0);
@@ -239,11 +241,11 @@ public final class ListCommands {
     }
 
     /**
-     * What LPOS is to find.
+     * The options of LPOS.
      *
-     * @param rank which match is the first one that counts, from the end if negative
-     * @param count how many matches to reply, 0 = all, -1 = the first one alone, not as an array
-     * @param length how many elements to look at, 0 = all
+     * @param rank the first match to report; negative values count from the tail
+     * @param count the number of matches to return; 0 = all, -1 = only the first, and not as an array
+     * @param length the number of elements to compare; 0 = all
      */
     private record LposOptions(long rank, long count, long length) {
         boolean one() {
@@ -309,7 +311,7 @@ public final class ListCommands {
         }
     }
 
-    // -- what several of them do ----------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
     // LPUSH, RPUSH, LPUSHX or RPUSHX key element [element ...]
     private static void push(Call call, boolean first, boolean creates) {
@@ -364,14 +366,14 @@ public final class ListCommands {
         }
     }
 
-    /** Removes the element at one end and replies it. */
+    /** Removes the element at one end and replies with it. */
     static void popOne(Call call, Lists list, boolean first) {
         long index = first ? 0 : list.size() - 1;
         call.reply(list.pack(), list.seek(index));
         list.removeRange(index, 1);
     }
 
-    /** Removes up to {@code count} elements at one end and replies them as an array, the outermost first. */
+    /** Removes up to {@code count} elements from one end and replies with them as an array, outermost first. */
     static void pop(Call call, Lists list, boolean first, long count) {
         long size = list.size();
         long taken = Math.min(count, size);
@@ -399,7 +401,7 @@ public final class ListCommands {
         }
     }
 
-    /** The index from the beginning, or -1 if there is no such element. */
+    /** Returns the index counted from the head, or -1 if it is out of range. */
     private static long index(long given, long size) {
         long index = given < 0 ? given + size : given;
         return index < size ? Math.max(-1, index) : -1;

@@ -23,8 +23,8 @@ import dev.balsa.proto.resp.Args;
 import java.util.List;
 
 /**
- * Commands that move elements between lists or pop from the first of several, and their blocking forms. The table is
- * the contents page; methods follow in its order.
+ * Commands that move elements between lists or pop from the first of several, and their blocking forms. The methods are
+ * in the order of the table.
  */
 public final class ListPopCommands {
     public static final List<Command> TABLE = table(
@@ -32,50 +32,54 @@ public final class ListPopCommands {
                     .events(ListPopCommands::announceMoved).key("RW ACCESS DELETE", 1)
                     .key("RW INSERT", 2)
                     .syntax("source:key destination:key@1 wherefrom=(LEFT | RIGHT) whereto=(LEFT | RIGHT)")
-                    .doc("6.2.0", "O(1)", "Moves the element at one end of a list to an end of a list."),
+                    .doc("6.2.0", "O(1)", "Pops an element from one list, pushes it to another and returns it."),
             write("rpoplpush", 3, call -> move(call, false, true), DENYOOM).of("list")
                     .events(moved -> announceMoved(moved, "rpop", "lpush")).key("RW ACCESS DELETE", 1)
                     .key("RW INSERT", 2).replaced("6.2.0", "LMOVE with the RIGHT and LEFT arguments")
                     .syntax("source:key destination:key@1")
-                    .doc("1.2.0", "O(1)", "Moves the last element of a list to the beginning of a list."),
+                    .doc("1.2.0", "O(1)", "Pops the last element of one list, prepends it to another and returns it."),
             write("lmpop", -4, call -> popFirst(call, 1, false), MOVABLEKEYS).of("list")
                     .events(popped -> announcePopped(popped, 1))
                     .countedKeys("RW ACCESS DELETE", 1)
                     .syntax("numkeys:integer key... where=(LEFT | RIGHT) [COUNT count:integer]")
-                    .doc("7.0.0", "O(N + M), N = keys, M = elements replied",
-                            "Removes elements at one end of the first list that exists and replies them."),
+                    .doc("7.0.0", "O(N + M), N = keys, M = elements returned",
+                            "Removes and returns elements from the first non-empty list."),
             write("blpop", -3, call -> blockingPop(call, true), BLOCKING).of("list").event("lpop")
                     .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
                     .doc("2.0.0", "O(N), N = keys",
-                            "Removes the first element of the first list that exists, or waits for one."),
+                            "Removes and returns the first element of the first non-empty list. Blocks if all are"
+                                    + " empty."),
             write("brpop", -3, call -> blockingPop(call, false), BLOCKING).of("list").event("rpop")
                     .export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
                     .doc("2.0.0", "O(N), N = keys",
-                            "Removes the last element of the first list that exists, or waits for one."),
+                            "Removes and returns the last element of the first non-empty list. Blocks if all are"
+                                    + " empty."),
             write("blmove", 6, ListPopCommands::blmove, DENYOOM, BLOCKING).of("list")
                     .events(ListPopCommands::announceMoved).export(Export.WITHOUT_WAITING)
                     .key("RW ACCESS DELETE", 1).key("RW INSERT", 2)
                     .syntax("source:key destination:key@1 wherefrom=(LEFT | RIGHT) whereto=(LEFT | RIGHT) "
                             + "timeout:double")
                     .doc("6.2.0", "O(1)",
-                            "Moves the element at one end of a list to an end of a list, or waits for one."),
+                            "Pops an element from one list, pushes it to another and returns it. Blocks if the source"
+                                    + " is empty."),
             write("blmpop", -5, call -> popFirst(call, 2, true), BLOCKING, MOVABLEKEYS).of("list")
                     .events(popped -> announcePopped(popped, 2)).export(Export.WITHOUT_WAITING)
                     .countedKeys("RW ACCESS DELETE", 2)
                     .syntax("timeout:double numkeys:integer key... where=(LEFT | RIGHT) [COUNT count:integer]")
-                    .doc("7.0.0", "O(N + M), N = keys, M = elements replied",
-                            "Removes elements at one end of the first list that exists, or waits for one."),
+                    .doc("7.0.0", "O(N + M), N = keys, M = elements returned",
+                            "Removes and returns elements from the first non-empty list. Blocks if all are empty."),
             write("brpoplpush", 4, call -> blockingMove(call, false, true, 3), DENYOOM, BLOCKING).of("list")
                     .events(moved -> announceMoved(moved, "rpop", "lpush")).export(Export.WITHOUT_WAITING)
                     .key("RW ACCESS DELETE", 1).key("RW INSERT", 2)
                     .replaced("6.2.0", "BLMOVE with the RIGHT and LEFT arguments")
                     .syntax("source:key destination:key@1 timeout:double")
                     .doc("2.2.0", "O(1)",
-                            "Moves the last element of a list to the beginning of a list, or waits for one."));
+                            "Moves the last element of one list to the head of another. Blocks if the source is"
+                                    + " empty."));
 
     private static final int NO_END = -1;
     private static final int RIGHT = 0;
@@ -101,7 +105,7 @@ public final class ListPopCommands {
         }
     }
 
-    // -- what several of them do ----------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
     // LMOVE, or RPOPLPUSH source destination
     private static void move(Call call, boolean fromFirst, boolean toFirst) {
@@ -130,18 +134,18 @@ public final class ListPopCommands {
         int length = list.copy(list.seek(fromFirst ? 0 : list.size() - 1));
         call.reply().bulk(list.text(), 0, length);
         if (call.args().same(1, 2)) {
-            // It comes back to where it was.
+            // The element returns to its original position.
             alsoMoved(call, fromFirst, toFirst);
             return;
         }
         list.removeRange(fromFirst ? 0 : list.size() - 1, 1);
-        // References died with the change.
+        // The removal invalidated all references.
         call.list(2, call.peek(2));
         list.willAdd(length, 1);
         list.push(toFirst, list.text(), 0, length);
     }
 
-    /** Announced, too, when the list stays as it is. */
+    /** Emits the events of a move that leaves the list unchanged. */
     private static void alsoMoved(Call call, boolean fromFirst, boolean toFirst) {
         call.also(KeyspaceEvents.LIST, toFirst ? "lpush" : "rpush", 2);
         call.also(KeyspaceEvents.LIST, fromFirst ? "lpop" : "rpop", 1);
@@ -230,7 +234,7 @@ public final class ListPopCommands {
         }
     }
 
-    /** Options that are not one COUNT: a count that is none is told before what follows it. */
+    /** Reports options other than a single COUNT. An invalid count takes precedence over errors after it. */
     private static void countError(Call call, int endAt) {
         Args args = call.args();
         boolean counted = args.is(endAt + 1, "COUNT") && args.count() > endAt + 2;
@@ -239,7 +243,7 @@ public final class ListPopCommands {
         }
     }
 
-    /** Reads LEFT or RIGHT, or replies the error of Redis. */
+    /** Parses LEFT or RIGHT, or replies with Redis' error. */
     private static int end(Call call, int i) {
         if (call.args().is(i, "LEFT")) {
             return LEFT;
@@ -258,7 +262,7 @@ public final class ListPopCommands {
                 events.args().is(4, "LEFT") ? "lpush" : "rpush");
     }
 
-    /** The push is announced first, as Redis does. */
+    /** The push event is emitted first, as in Redis. */
     private static void announceMoved(KeyspaceEvents events, String pop, String push) {
         KeyChanges.Change to = events.change(2);
         events.announceNew(to);

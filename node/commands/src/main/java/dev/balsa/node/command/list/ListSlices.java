@@ -5,13 +5,13 @@ import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.QuickList;
 import dev.balsa.proto.resp.RespWriter;
 
-/** A range of a large list, forward. */
+/** Iterates forward over a range of a large list. */
 final class ListSlices implements SlicedReply.Slices {
     private final QuickList list;
     private long left;
     private long at;
 
-    /** @param count how many elements from index {@code first} on, at least 1 */
+    /** @param count the number of elements starting at index {@code first}; at least 1 */
     ListSlices(QuickList list, long first, long count) {
         this.list = list;
         left = count;

@@ -1,4 +1,4 @@
-/** Lists. */
+/** List commands. */
 @NullMarked
 package dev.balsa.node.command.list;
 

@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A script ready to run, or the error line of one that cannot. A function of its text alone, so that it does not matter
- * who has compiled it before. Immutable.
+ * A compiled script, or the error line of one that does not compile. It depends only on the script's text, so cached
+ * results are safe to reuse. Immutable.
  */
 record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error) {
-    /** What compiling may use: not configured, for what was compiled is kept. */
+    /** The limits for compilation. They are not configurable, because compiled scripts are cached. */
     private static final Limits LIMITS = new Limits(Long.MAX_VALUE, 512L << 20, 200, Integer.MAX_VALUE);
 
     static CompiledScript of(byte[] body) {
@@ -64,9 +64,9 @@ record CompiledScript(@Nullable Chunk chunk, ScriptFlags flags, String error) {
     }
 
     /**
-     * Compiles the text from {@code from} on.
+     * Compiles the text starting at {@code from}.
      *
-     * @throws LuaError if it is not correct
+     * @throws LuaError if it has a syntax error
      * @throws LimitExceeded if it is too long
      */
     static Chunk chunk(byte[] text, int from, String name) {

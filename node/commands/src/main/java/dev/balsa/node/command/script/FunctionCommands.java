@@ -26,17 +26,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Functions and their libraries. The table is the contents page; methods follow in its order. */
+/** FCALL and FUNCTION. The methods are in the order of the table. */
 public final class FunctionCommands {
     public static final List<Command> TABLE = table(
             ScriptCommands.writing("fcall", call -> call(call, false), "7.0.0", "Calls a function.")
                     .notes(ScriptCommands.KEYS_UNKNOWN)
                     .syntax("function numkeys:integer [key...] [arg...]"),
-            ScriptCommands.reading("fcall_ro", call -> call(call, true), "Calls a function that only reads.")
+            ScriptCommands.reading("fcall_ro", call -> call(call, true), "Calls a read-only function.")
                     .notes(ScriptCommands.KEYS_ONLY_READ)
                     .syntax("function numkeys:integer [key...] [arg...]"),
             container("function", -2).group("scripting")
-                    .doc("7.0.0", "depends on the subcommand", "Keeps libraries of functions.").subs(
+                    .doc("7.0.0", "depends on the subcommand", "Manages function libraries.").subs(
                     write("delete", 3, FunctionCommands::delete, NOSCRIPT).group("scripting").acl("scripting")
                             .tips("request_policy:all_shards", "response_policy:all_succeeded")
                             .syntax("library-name")
@@ -60,7 +60,7 @@ public final class FunctionCommands {
                             .acl("scripting")
                             .tips("request_policy:all_shards", "response_policy:all_succeeded")
                             .syntax("[REPLACE] function-code")
-                            .doc("7.0.0", "that of the library's code", "Adds a library and replies with its name."),
+                            .doc("7.0.0", "depends on the library's code", "Adds a library and replies with its name."),
                     write("restore", -3, FunctionCommands::restore, DENYOOM, NOSCRIPT)
                             .group("scripting").acl("scripting")
                             .tips("request_policy:all_shards", "response_policy:all_succeeded")
@@ -203,7 +203,7 @@ public final class FunctionCommands {
         }
     }
 
-    /** Adds a library to the others, if it may be added; its name, which stands in quotes when LOAD refuses it. */
+    /** Validates a library, adds it to the others and returns its name. The errors of LOAD put the name in quotes. */
     private static String add(Call call, SortedMap<String, byte[]> all, byte[] code, boolean replaces, String quote) {
         String named = FunctionIndex.name(code);
         if (!call.context().isAs72() && Shebang.isQuoted(code)) {

@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A library is opened by running its code, which registers functions. That is done for FUNCTION LOAD, and again for
- * each call of one of its functions: so what a function has left in local variables of its library is gone, as it has
- * to be where a replica may have begun with a snapshot.
+ * A library is opened by running its code, which registers its functions. This happens for FUNCTION LOAD and again for
+ * every function call. Values that a function leaves in local variables of its library are therefore discarded, which
+ * is required because a replica that started from a snapshot would not have them.
  */
 
-/** The libraries of functions, opened. Owned by the engine thread. */
+/** The index of opened function libraries. Owned by the engine thread. */
 final class FunctionIndex {
     private static final int OPEN_INSTRUCTIONS = 10_000_000;
     private static final long OPEN_BYTES = 64L << 20;
@@ -36,13 +36,13 @@ final class FunctionIndex {
     private final Map<String, Library> libraries = new LinkedHashMap<>();
     private final Map<String, Function> functions = new LinkedHashMap<>();
 
-    /** A library; its functions in the order of their registration, by their names in lower case. Immutable. */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares libraries
+    /** A library with its functions, keyed by lower-case name, in registration order. Immutable. */
+    @SuppressWarnings("ArrayRecordComponent") // libraries are never compared
     record Library(String name, byte[] code, Map<String, Function> functions) {}
 
     /** A function, with the compiled code of its library. Immutable. */
     record Function(String name, @Nullable String description, ScriptFlags flags, Chunk code) {
-        /** Opens the library in a run and gives the function's body. */
+        /** Opens the library within a run and returns the function's body. */
         LuaFunction open(ScriptGlobals globals, LuaState x) {
             Opening opening = new Opening();
             globals.opening(opening);
@@ -52,7 +52,7 @@ final class FunctionIndex {
         }
     }
 
-    /** A library cannot be opened; the message is Redis'. */
+    /** Thrown if a library cannot be opened. The message is Redis' error line. */
     static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -61,8 +61,8 @@ final class FunctionIndex {
         }
     }
 
-    /** Takes up what has changed. */
-    @SuppressWarnings("ReferenceEquality") // each change makes another map
+    /** Updates the index if the libraries have changed. */
+    @SuppressWarnings("ReferenceEquality") // every change creates a new map
     void follow(Scripts scripts, ScriptGlobals globals) {
         SortedMap<String, byte[]> now = scripts.libraries();
         if (now == followed) {
@@ -79,20 +79,20 @@ final class FunctionIndex {
                 libraries.put(name, library);
                 functions.putAll(library.functions());
             } catch (Refused e) {
-                // Of a file of Redis': its functions are not there.
+                // A library imported from a Redis file may fail to open. Its functions are then unavailable.
                 libraries.put(name, new Library(name, code, new TreeMap<>()));
             }
         });
         followed = now;
     }
 
-    /** The library of that code, opened now if it was not before. */
+    /** Returns the library with that code, opening it if necessary. */
     Library library(String name, byte[] code, ScriptGlobals globals) {
         Library known = libraries.get(name);
         return known != null && java.util.Arrays.equals(known.code(), code) ? known : open(code, globals);
     }
 
-    /** By name. */
+    /** The libraries by name. */
     Map<String, Library> libraries() {
         return libraries;
     }
@@ -108,7 +108,7 @@ final class FunctionIndex {
     /**
      * Opens a library.
      *
-     * @throws Refused if its code is not correct
+     * @throws Refused if its code is invalid
      */
     static Library open(byte[] code, ScriptGlobals globals) {
         String name = name(code);
@@ -152,9 +152,9 @@ final class FunctionIndex {
     }
 
     /**
-     * The name that a library's first line says.
+     * Returns the name declared in the first line of a library.
      *
-     * @throws Refused if there is none
+     * @throws Refused if there is no valid name
      */
     static String name(byte[] code) {
         int end = firstLine(code);
@@ -191,7 +191,7 @@ final class FunctionIndex {
         return name;
     }
 
-    /** Names of functions are the same in any case. */
+    /** Function names are case-insensitive. */
     private static String key(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
@@ -200,14 +200,14 @@ final class FunctionIndex {
         return name.matches("[a-zA-Z0-9_]+");
     }
 
-    /** What a library registers while it is opened. */
+    /** Collects the functions that a library registers while it is opened. */
     static final class Opening {
         private final Map<String, LuaFunction> bodies = new LinkedHashMap<>();
         private final Map<String, Registered> functions = new LinkedHashMap<>();
 
         private record Registered(String name, @Nullable String description, ScriptFlags flags) {}
 
-        /** Returns the error, empty if there is none. */
+        /** Registers a function. Returns the error, or an empty string on success. */
         String positional(Object name, Object body) {
             if (!LuaReply.isText(name)) {
                 return "first argument to redis.register_function must be a string";
@@ -218,7 +218,7 @@ final class FunctionIndex {
             return add(LuaReply.text(name), null, Objects.requireNonNull(ScriptFlags.of(List.of())), function);
         }
 
-        /** As {@link #positional}, with a table of named arguments. */
+        /** Like {@link #positional}, with a table of named arguments. */
         String named(Object given) {
             if (!(given instanceof LuaTable table)) {
                 return "calling redis.register_function with a single argument is only applicable to Lua table"

@@ -9,9 +9,9 @@ import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** A value of Lua as a reply, as Redis converts it. For one reply; owned by the engine thread. */
+/** Converts a Lua value to a reply, as Redis does. Used for one reply; owned by the engine thread. */
 final class LuaReply {
-    /** Deeper replies fit through no link between processes. */
+    /** The links between processes do not accept replies nested more deeply. */
     private static final int DEPTH_MAX = 60;
     private static final LuaString DOUBLE = LuaString.of("double");
     private static final LuaString BIG_NUMBER = LuaString.of("big_number");
@@ -27,7 +27,7 @@ final class LuaReply {
     private final int from;
     private final LuaState x;
 
-    /** A reply would be longer than a script may use memory. */
+    /** Thrown if a reply would exceed the script's memory limit. */
     static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ final class LuaReply {
         }
     }
 
-    /** @param scriptProtocol what redis.setresp has said */
+    /** @param scriptProtocol the RESP version selected with redis.setresp */
     LuaReply(RespWriter out, int scriptProtocol, long bytesMax, LuaState x) {
         this.out = out;
         this.scriptProtocol = scriptProtocol;
@@ -45,7 +45,7 @@ final class LuaReply {
         this.x = x;
     }
 
-    /** Writes the reply; {@link TooLong} if it is. */
+    /** Writes the reply, or throws {@link TooLong}. */
     void write(Object value) {
         write(value, 0);
     }
@@ -75,7 +75,7 @@ final class LuaReply {
         }
     }
 
-    /** As C converts on x86: what does not fit is the least. */
+    /** Converts as C does on x86: a value out of range becomes Long.MIN_VALUE. */
     private static long toLong(double d) {
         return d >= -0x1p63 && d < 0x1p63 ? (long) d : Long.MIN_VALUE;
     }
@@ -154,7 +154,7 @@ final class LuaReply {
         }
     }
 
-    /** Whether a value is text for Lua: a string or a number. */
+    /** Returns whether Lua treats the value as a string, which includes numbers. */
     static boolean isText(Object value) {
         return value instanceof LuaString || value instanceof Double;
     }

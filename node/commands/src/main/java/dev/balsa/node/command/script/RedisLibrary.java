@@ -10,7 +10,7 @@ import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.node.state.Scripts;
 
-/** The library {@code redis}, with the messages of Redis. Owned by the engine thread. */
+/** The Lua library {@code redis}, with Redis' error messages. Owned by the engine thread. */
 final class RedisLibrary {
     private static final String VERSION = "7.2.0";
     private static final double VERSION_NUMBER = 0x00070200;
@@ -23,7 +23,7 @@ final class RedisLibrary {
         this.globals = globals;
     }
 
-    /** What scripts (with what is for debugging) and functions find. */
+    /** Registers the API for scripts and functions. Scripts also get the debugging calls. */
     void open(Library redis, boolean script) {
         redis.function("call", (x, args) -> globals.run().call(x, args, true));
         redis.function("pcall", (x, args) -> globals.run().call(x, args, false));
@@ -46,7 +46,7 @@ final class RedisLibrary {
         }
     }
 
-    /** What a library finds that is being opened. */
+    /** Registers the API that is available while a library is being opened. */
     void openForLibraries(Library redis) {
         redis.function("register_function", this::register);
         common(redis);
@@ -105,7 +105,7 @@ final class RedisLibrary {
         return table;
     }
 
-    /** Changes nothing: what goes to the replicas is the script itself. */
+    /** Has no effect, because the script itself is replicated. */
     private static Object setReplication(LuaState x, Object[] args) {
         if (args.length != 1) {
             throw raised(x, "redis.set_repl() requires one argument.");

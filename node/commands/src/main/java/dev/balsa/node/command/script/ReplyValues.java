@@ -9,7 +9,9 @@ import dev.balsa.node.lua.value.Numbers;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 
-/** A command's reply as a value of Lua, as Redis converts it. For one reply at a time; owned by the engine thread. */
+/**
+ * Converts a command's reply to a Lua value, as Redis does. Handles one reply at a time; owned by the engine thread.
+ */
 final class ReplyValues {
     static final LuaString ERR = LuaString.of("err");
     static final LuaString OK = LuaString.of("ok");
@@ -54,11 +56,11 @@ final class ReplyValues {
             case '%' -> map((int) number());
             case '~', '>' -> set((int) number());
             case '|' -> {
-                // Attributes are about the reply that follows; scripts do not see them.
+                // Attributes describe the reply that follows and are hidden from scripts.
                 var _ = map((int) number());
                 yield value();
             }
-            default -> throw new IllegalStateException("a reply of type " + (char) type);
+            default -> throw new IllegalStateException("unexpected reply type " + (char) type);
         };
     }
 
@@ -118,7 +120,7 @@ final class ReplyValues {
         return table;
     }
 
-    /** An array; false for the nil array of RESP2, as for its nil string. */
+    /** Converts an array. The RESP2 nil array becomes false, like the nil string. */
     private Object array(int size) {
         if (size < 0) {
             return false;
@@ -136,7 +138,7 @@ final class ReplyValues {
         return table;
     }
 
-    /** The first elements alone: a table that meets a nil has grown no further. */
+    /** Copies only the first elements, because a table stops growing at the first nil. */
     private LuaTable first(LuaTable all, int count) {
         LuaTable table = LuaTable.list(x.budget(), count);
         for (int i = 1; i <= count; i++) {
@@ -171,9 +173,9 @@ final class ReplyValues {
     }
 
     /**
-     * The table of an error.
+     * Returns the table that represents an error.
      *
-     * @param text {@code -CODE message}, or a message alone, which gets the code {@code ERR}
+     * @param text {@code -CODE message}, or only a message, which gets the code {@code ERR}
      */
     static LuaTable failure(LuaState x, String text) {
         String code = "ERR";
@@ -202,12 +204,12 @@ final class ReplyValues {
         return c == '\r' || c == '\n';
     }
 
-    /** Whether it is the error of a command, or of one that was not run, and not the script's own. */
+    /** Returns whether the value is the error of a failed or rejected command, rather than one raised by the script. */
     static boolean isOfCommand(Object value) {
         return value instanceof LuaTable table && Boolean.TRUE.equals(table.get(IGNORE)) && table.get(ERR) != Nil.NIL;
     }
 
-    /** As {@link #failure}, of a command that was not run. */
+    /** Like {@link #failure}, for a command that was rejected without running. */
     static LuaTable refusal(LuaState x, String text) {
         LuaTable table = failure(x, text);
         table.set(x.budget(), IGNORE, true);

@@ -2,25 +2,25 @@ package dev.balsa.node.command.script;
 
 import java.util.List;
 
-/** A script while it runs, for those who look after it. */
+/** A running script, as seen by the code that supervises it. */
 public interface RunningScript {
-    /** SHA-1 of a script, name of a function. */
+    /** The SHA-1 digest of a script, or the name of a function. */
     String name();
 
     boolean isFunction();
 
-    /** Whether all nodes that run it know that it may have to ask before it writes. */
+    /** Returns whether all nodes that run the script know that it may need permission before it writes. */
     boolean isAs72();
 
-    /** The command that runs it. */
+    /** The arguments of the command that runs the script. */
     List<byte[]> words();
 
-    /** Whether it has begun to write. */
+    /** Returns whether the script has started writing. */
     boolean wrote();
 
-    /** How many instructions it has used: the same on each replica wherever the script is at the same place. */
+    /** The number of instructions used so far. It is the same on every replica at the same point in the script. */
     long used();
 
-    /** Tells it from all others, the same on each replica. */
+    /** A unique ID of this run, the same on every replica. */
     long id();
 }

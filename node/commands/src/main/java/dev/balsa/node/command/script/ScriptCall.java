@@ -18,10 +18,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a script's call of a command needs: its words, whether it may be, and commands that need no keyspace. Stateless.
+ * Support for commands called by scripts: argument conversion, admission checks, and the commands that need no
+ * keyspace. Stateless.
  */
 final class ScriptCall {
-    /** What any command costs, in instructions: about a microsecond. */
+    /** The base cost of a command in instructions: about a microsecond. */
     private static final int COST = 100;
     private static final double EXACT = 1e15;
     private static final int PRECISION = 17;
@@ -30,9 +31,9 @@ final class ScriptCall {
     private ScriptCall() {}
 
     /**
-     * Makes the values the words of a request; the error if they cannot be.
+     * Converts Lua values to the arguments of a request. Returns the error, or null on success.
      *
-     * @param as72 whether numbers are written with the fewest digits, as in Redis 7.2, or with 17
+     * @param as72 whether numbers are formatted with the fewest digits, as in Redis 7.2, or with 17
      */
     static @Nullable String arguments(LuaState x, Object[] values, Args into, boolean as72) {
         if (values.length == 0) {
@@ -77,7 +78,7 @@ final class ScriptCall {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** The error of a command that this script may not call; null if it may. */
+    /** Returns the error if this script may not call the command, otherwise null. */
     static @Nullable String refusal(ScriptRun run, @Nullable Command command, Args args) {
         if (command == null) {
             return "Unknown Redis command called from script";
@@ -131,7 +132,7 @@ final class ScriptCall {
         return keys > 0 && elsewhere[0];
     }
 
-    /** What a command costs, in instructions, beside its reply: more, if it goes through whole keys. */
+    /** Returns the cost of a command in instructions, excluding its reply. Commands on a whole database cost more. */
     static long cost(Call call, Command command) {
         if (command.spec().has(CommandFlag.FAST)) {
             return COST;
@@ -142,13 +143,13 @@ final class ScriptCall {
         };
     }
 
-    // -- commands without keyspace --------------------------------------------------------------------------------
+    // -- commands that need no keyspace ---------------------------------------------------------------------------
 
     private static boolean isPublish(Command command) {
         return command.word().equals("PUBLISH") || command.word().equals("SPUBLISH");
     }
 
-    /** What scripts may call since 7.2. */
+    /** Returns whether scripts may call the command only since Redis 7.2. */
     private static boolean isNewInScripts(Command command) {
         return switch (command.spec().name()) {
             case "blmove", "blpop", "brpop", "brpoplpush", "bzpopmax", "bzpopmin", "wait" -> true;
@@ -163,7 +164,7 @@ final class ScriptCall {
         };
     }
 
-    /** Whether it is about the node: the answer is the leader's, and is in the log. */
+    /** Returns whether the reply depends on the node. The leader computes it and replicates it through the log. */
     private static boolean asksNode(Command command) {
         String name = command.spec().name();
         int bar = name.indexOf('|');
@@ -196,7 +197,7 @@ final class ScriptCall {
             case "select" -> select(run, call);
             case "wait" -> replyWithoutWaiting(call);
             case "publish", "spublish" -> {
-                // Who listens differs from node to node, so nothing that a script could do may depend on it.
+                // Subscribers differ between nodes, so a script must not see their number.
                 run.scripting().surroundings().publish(command.word().equals("SPUBLISH"), args.copy(1), args.copy(2));
                 reply.integer(0);
             }
@@ -204,7 +205,9 @@ final class ScriptCall {
         }
     }
 
-    /** What the script has written by now is with nobody else: it goes on its way when all of it has run. */
+    /**
+     * Implements WAIT. No replica has the script's writes yet, because they are propagated only after the script ends.
+     */
     private static void replyWithoutWaiting(Call call) {
         if (call.readsInteger(1) && call.readsInteger(2, "ERR timeout is not an integer or out of range")) {
             if (call.number() < 0) {
@@ -227,7 +230,7 @@ final class ScriptCall {
         call.reply().ok();
     }
 
-    /** The words of a request as bytes of their own. */
+    /** Returns a copy of each argument of a request. */
     static byte[][] copies(Args args) {
         byte[][] words = new byte[args.count()][];
         Arrays.setAll(words, args::copy);

@@ -27,35 +27,36 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Scripts. The table is the contents page; methods follow in its order. */
+/** EVAL, SCRIPT and related commands. The methods are in the order of the table. */
 public final class ScriptCommands {
     static final String KEYS_UNKNOWN =
             "We cannot tell how the keys will be used so we assume the worst, RW and UPDATE";
     static final String KEYS_ONLY_READ =
             "We cannot tell how the keys will be used so we assume the worst, RO and ACCESS";
     private static final String OVER_GROUPS =
-            " Keys of other groups must be declared, and their values fit in cross-group-max-bytes.";
+            " Keys in other groups must be declared, and their values must fit in cross-group-max-bytes.";
     static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
     public static final List<Command> TABLE = table(
-            writing("eval", call -> eval(call, false), "2.6.0", "Runs a script.")
+            writing("eval", call -> eval(call, false), "2.6.0", "Runs a Lua script.")
                     .notes(KEYS_UNKNOWN)
                     .syntax("script numkeys:integer [key...] [arg...]"),
-            writing("evalsha", call -> evalSha(call, false), "2.6.0", "Runs a script that is known by its SHA-1.")
+            writing("evalsha", call -> evalSha(call, false), "2.6.0", "Runs a cached Lua script by its SHA-1 digest.")
                     .syntax("sha1 numkeys:integer [key...] [arg...]"),
-            reading("eval_ro", call -> eval(call, true), "Runs a script that only reads.")
+            reading("eval_ro", call -> eval(call, true), "Runs a read-only Lua script.")
                     .notes(KEYS_ONLY_READ)
                     .syntax("script numkeys:integer [key...] [arg...]"),
-            reading("evalsha_ro", call -> evalSha(call, true), "Runs a script that only reads, known by its SHA-1.")
+            reading("evalsha_ro", call -> evalSha(call, true),
+                    "Runs a cached read-only Lua script by its SHA-1 digest.")
                     .syntax("sha1 numkeys:integer [key...] [arg...]"),
             container("script", -2).group("scripting")
-                    .doc("2.6.0", "depends on the subcommand", "Keeps scripts and tells about them.").subs(
+                    .doc("2.6.0", "depends on the subcommand", "Manages the script cache.").subs(
                     refused("debug", 3, "a debugger would hold every replica up. Use redis.log, or EVAL with less",
                             NOSCRIPT).group("scripting").acl("scripting").since("3.2.0"),
                     plain("exists", -3, ScriptCommands::exists, NOSCRIPT).group("scripting").acl("scripting")
                             .tips("request_policy:all_shards", "response_policy:agg_logical_and")
                             .syntax("sha1...")
-                            .doc("2.6.0", "O(N), N = scripts asked for", "Tells which scripts are known."),
+                            .doc("2.6.0", "O(N), N = scripts checked", "Tells which scripts are known."),
                     logged("flush", -2, ScriptCommands::flush, NOSCRIPT)
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("[flush-type=(ASYNC | SYNC)^6.2.0]")
@@ -73,27 +74,27 @@ public final class ScriptCommands {
                             .syntax("sha1")
                             .doc("7.2.0", "O(1)", "Replies with the text of a script.")));
 
-    // Subcommands of BALSA, between fronts and groups.
+    // Internal subcommands of BALSA, sent by frontends to groups.
     public static final Row AS = logged("as", -7, call -> as(call, false), NOSCRIPT, NO_MULTI, MOVABLEKEYS)
             .internal().runsScript().countedKeys("RW ACCESS UPDATE", 6)
-            .doc("7.2.0", "that of the script", "Runs a script with the rights of its user.");
+            .doc("7.2.0", "depends on the script", "Runs a script with the ACL permissions of its user.");
     public static final Row ASREAD = read("asread", -7, call -> as(call, true), NOSCRIPT, NO_MULTI, MOVABLEKEYS)
             .group("scripting").acl("scripting").internal().countedKeys("RO ACCESS", 6)
-            .doc("7.2.0", "that of the script", "Runs a script that only reads with the rights of its user.");
+            .doc("7.2.0", "depends on the script", "Runs a read-only script with the ACL permissions of its user.");
     public static final Row FULL = logged("full", -5, ScriptCommands::full, NOSCRIPT, NO_MULTI)
             .internal().runsScript()
-            .doc("7.2.0", "that of the script", "Runs a script while there is no memory left.");
+            .doc("7.2.0", "depends on the script", "Runs a script while the leader is out of memory.");
 
     public static final Row VERDICT = logged("verdict", -4, call -> call.reply().ok(), NOSCRIPT, NO_MULTI)
             .internal()
-            .doc("7.2.0", "O(1)", "Tells a script that runs whether it may write, or what it asked.");
+            .doc("7.2.0", "O(1)", "Replicates the leader's decision or reply for a running script.");
 
     public static final Row KEEP = logged("keep", 3, ScriptCommands::keep, NOSCRIPT, NO_MULTI)
             .internal()
-            .doc("7.2.0", "O(N), N = bytes", "Keeps a script of another group as if it had been evaluated.");
+            .doc("7.2.0", "O(N), N = bytes", "Caches a script from another group as if it had been evaluated.");
     public static final Row SCRIPT = read("script", 3, ScriptCommands::about, NOSCRIPT, NO_MULTI)
             .group("scripting").acl("scripting").internal()
-            .doc("7.2.0", "O(1)", "Tells what the group knows of a script: 1 its text, 2 for good, 4 that it only reads.");
+            .doc("7.2.0", "O(1)", "Returns the status bits of a script: 1 = cached, 2 = replicated, 4 = read-only.");
 
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     private static final String NEGATIVE_KEYS = "ERR Number of keys can't be negative";
@@ -101,21 +102,21 @@ public final class ScriptCommands {
 
     private ScriptCommands() {}
 
-    /** A row of a command that runs what may write. */
+    /** Builds the row of a command that runs a script that may write. */
     static Row writing(String name, Command.Body body, String since, String summary) {
         return logged(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
                 .runsScript().countedKeys("RW ACCESS UPDATE", 2)
-                .doc(since, "that of the script", summary + OVER_GROUPS);
+                .doc(since, "depends on the script", summary + OVER_GROUPS);
     }
 
-    /** A row of a command that runs what only reads. */
+    /** Builds the row of a command that runs a read-only script. */
     static Row reading(String name, Command.Body body, String summary) {
         return read(name, -3, body, NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, MOVABLEKEYS)
                 .group("scripting").acl("scripting").runsScript().countedKeys("RO ACCESS", 2)
-                .doc("7.0.0", "that of the script", summary + OVER_GROUPS);
+                .doc("7.0.0", "depends on the script", summary + OVER_GROUPS);
     }
 
-    /** A row of a command that goes through the log although it is no write by its flags. */
+    /** Builds the row of a command that goes through the log although it lacks the write flag. */
     private static Row logged(String name, int arity, Command.Body body, CommandFlag... flags) {
         CommandFlag[] all = java.util.Arrays.copyOf(flags, flags.length + 1);
         all[flags.length] = MAY_REPLICATE;
@@ -263,7 +264,9 @@ public final class ScriptCommands {
         Scripting.of(call).run(call, script.sha(), compiled.flags(), reads).script(compiled, keys);
     }
 
-    /** Reads the number of keys in argument 2 into {@link Call#number()}, or replies the error and answers false. */
+    /**
+     * Parses the number of keys in argument 2 into {@link Call#number()}, or replies with an error and returns false.
+     */
     static boolean readsKeyCount(Call call, String notANumber) {
         if (!call.readsInteger(2, notANumber)) {
             return false;
@@ -292,7 +295,7 @@ public final class ScriptCommands {
         }
     }
 
-    /** A script of the state, or one that was only read here. */
+    /** Finds a script in the replicated state, or in this replica's cache of read-only scripts. */
     private static Scripts.@Nullable Script text(Call call, String sha) {
         Scripts.Script script = call.state().scripts().find(sha);
         return script == null ? Scripting.of(call).read(sha) : script;

@@ -6,9 +6,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a script says of itself. Immutable.
+ * The flags that a script declares. Immutable.
  *
- * @param plain whether it says nothing: it is taken as scripts were before there were flags
+ * @param plain whether the script has no shebang, so that it behaves as in Redis before flags existed
  */
 record ScriptFlags(
         boolean plain,
@@ -17,13 +17,13 @@ record ScriptFlags(
         boolean allowStale,
         boolean noCluster,
         boolean allowCrossSlotKeys) {
-    /** A script without a first line that begins with {@code #!}. */
+    /** The flags of a script without a {@code #!} line. */
     static final ScriptFlags PLAIN = new ScriptFlags(true, false, false, false, false, false);
 
     private static final List<String> NAMES =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
-    /** The flags of these words; null if one is unknown. */
+    /** Parses flag names; returns null if one is unknown. */
     static @Nullable ScriptFlags of(List<String> words) {
         boolean[] set = new boolean[NAMES.size()];
         for (String word : words) {
@@ -36,7 +36,7 @@ record ScriptFlags(
         return new ScriptFlags(false, set[0], set[1], set[2], set[3], set[4]);
     }
 
-    /** As FUNCTION LIST shows them. */
+    /** Returns the flag names as FUNCTION LIST shows them. */
     List<String> shown() {
         boolean[] set = {noWrites, allowOom, allowStale, noCluster, allowCrossSlotKeys};
         List<String> shown = new ArrayList<>();

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What scripts find: the globals, which they cannot change. Of scripts KEYS and ARGV are globals, set for each run;
- * what functions find depends on whether their library is being opened. Owned by the engine thread.
+ * The read-only global environment of scripts. For scripts, KEYS and ARGV are globals that are set for each run. For
+ * functions, the globals depend on whether their library is being opened. Owned by the engine thread.
  */
 final class ScriptGlobals {
     private static final LuaString KEYS = LuaString.of("KEYS");
@@ -30,7 +30,7 @@ final class ScriptGlobals {
     private final BooleanSupplier level3;
     private LuaState.Environment environment;
     private @Nullable ScriptRun run;
-    /** For functions: the table whose {@code __index} says what they find, and the two answers. */
+    /** For functions: the metatable whose {@code __index} selects the visible globals, and its two possible values. */
     private @Nullable LuaTable switching;
     private Object whileRunning = NOBODY;
     private Object whileOpening = NOBODY;
@@ -96,11 +96,11 @@ final class ScriptGlobals {
         return environment;
     }
 
-    /** The run that goes on. */
+    /** The current run. */
     ScriptRun run() {
         ScriptRun now = run;
         if (now == null) {
-            throw new IllegalStateException("no script runs");
+            throw new IllegalStateException("no script is running");
         }
         return now;
     }
@@ -120,7 +120,7 @@ final class ScriptGlobals {
         environment.globals().set(x.budget(), ARGV, argv);
     }
 
-    /** A library is being opened, or (null) no longer. */
+    /** Sets the library that is being opened; null when it is done. */
     void opening(FunctionIndex.@Nullable Opening of) {
         opening = of;
         if (switching != null) {
@@ -154,7 +154,7 @@ final class ScriptGlobals {
             return;
         }
         if (as72) {
-            // Now: the first script that walks over it would pay for it, on one replica and not on the others.
+            // Arrange it now. Otherwise the first script to iterate over it would be charged, on some replicas only.
             table.arrange(budget);
         }
         table.protect();
@@ -165,7 +165,9 @@ final class ScriptGlobals {
         }
     }
 
-    /** Valkey's name {@code server} is resolved here, so that the table of globals is the same at every level. */
+    /**
+     * Valkey's name {@code server} is resolved here, so that the table of globals is the same at every cluster version.
+     */
     private Object missing(LuaState x, Object[] args) {
         if (args.length != 2) {
             throw x.error("Wrong number of arguments to luaProtectedTableError");
@@ -179,7 +181,7 @@ final class ScriptGlobals {
         throw x.error("Script attempted to access nonexistent global variable '" + LuaReply.text(args[1]) + "'");
     }
 
-    /** pcall gives what commands raise as text, as it was before there were tables of errors. */
+    /** Wraps pcall so that it returns command errors as strings, as Redis did before it had error tables. */
     private static Builtin caught(LuaFunction pcall) {
         return new Builtin("pcall", (x, args) -> {
             Object[] results = LuaState.several(pcall.call(x, args));

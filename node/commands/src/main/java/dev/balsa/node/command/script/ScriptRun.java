@@ -23,18 +23,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A script is one command of the log. What it does depends on nothing but the entry and the state: its time is the
- * entry's, its chance comes from the entry's seed, and it ends by what is counted. Whatever ends it, the writes that it
- * has made stay, as with Redis.
+ * A script is one command of the log. Its effects depend only on the entry and the state: its time is the entry's, its
+ * random numbers come from the entry's seed, and its limits are counted rather than timed. As in Redis, its writes are
+ * kept however it ends.
  */
 
-/** One run of a script or a function after the other. Owned by the engine thread. */
+/** Runs scripts and functions, one at a time. Owned by the engine thread. */
 final class ScriptRun implements RunningScript {
     private static final int CALL_DEPTH_MAX = 20_000;
     private static final int STRING_BYTES_MAX = 512 << 20;
-    /** More than a writer asks for beyond what it writes: a reply that it loses is longer than the limit everywhere. */
+    /**
+     * Exceeds the space a writer reserves beyond its output, so a reply that it drops is over the limit on every
+     * replica.
+     */
     private static final int REPLY_ROOM_BYTES = 64;
-    /** Some milliseconds. */
+    /** A few milliseconds of execution. */
     private static final long PAUSE_INSTRUCTIONS = 1_000_000;
     private static final double MILLIS_A_SECOND = 1000;
     private static final LuaString SOURCE = LuaString.of("source");
@@ -52,14 +55,14 @@ final class ScriptRun implements RunningScript {
     private long calls;
     private @Nullable Budget budget;
     private boolean function;
-    /** How often it has asked for more memory. */
+    /** The number of times the script has requested more memory. */
     private long grown;
 
     ScriptRun(Call call) {
         this.call = call;
     }
 
-    /** Prepares the next run, in the name of the command in execution. */
+    /** Prepares the next run on behalf of the current command. */
     ScriptRun next(Call of, String named, ScriptFlags says, boolean mayOnlyRead) {
         call = of;
         name = named;
@@ -72,7 +75,7 @@ final class ScriptRun implements RunningScript {
         return this;
     }
 
-    /** The error line of a script that may not run here and now; null if it may. */
+    /** Returns the error line if the script's flags do not allow it to run, otherwise null. */
     static @Nullable String refusal(Call call, ScriptFlags flags, boolean mayOnlyRead) {
         if (flags.plain()) {
             return null;
@@ -167,7 +170,7 @@ final class ScriptRun implements RunningScript {
         return table;
     }
 
-    /** As the error handler of Redis makes it. */
+    /** Formats the error line as Redis' error handler does. */
     private String line(LuaError error) {
         String source = error.source().isEmpty() ? "" : shownSource(error.source());
         String line = error.source().isEmpty() ? "" : Integer.toString(error.line());
@@ -180,7 +183,7 @@ final class ScriptRun implements RunningScript {
                 : message + " script: " + name + ", on " + source + ":" + line + ".";
     }
 
-    /** What a script was raised with. */
+    /** Returns the error message for a value that a script raised. */
     static String message(Object value) {
         if (value instanceof LuaTable table) {
             Object text = table.get(ReplyValues.ERR);
@@ -305,12 +308,12 @@ final class ScriptRun implements RunningScript {
         return call.seed();
     }
 
-    /** Whether it may only read. */
+    /** Returns whether the script is read-only. */
     boolean readOnly() {
         return readOnly;
     }
 
-    /** Whether it may no longer be stopped for want of memory, or never. */
+    /** Returns whether the script is exempt from OOM errors, because it has allow-oom or has already written. */
     boolean mayTakeMemory() {
         return flags.allowOom() || wrote;
     }
@@ -320,12 +323,12 @@ final class ScriptRun implements RunningScript {
         reply.protocol(version);
     }
 
-    /** SELECT, for what follows in this run. */
+    /** Implements SELECT for the rest of this run. */
     void database(int index) {
         database = index;
     }
 
-    /** Arguments as strings, for messages and the like. */
+    /** Returns the arguments that are strings or numbers, as text. */
     static List<String> texts(Object[] values) {
         List<String> texts = new ArrayList<>();
         for (Object value : values) {
@@ -336,7 +339,7 @@ final class ScriptRun implements RunningScript {
         return texts;
     }
 
-    /** Whether the user may run a command of these words; null if there is no such command. */
+    /** Returns whether the user may run the command, or null if the command is unknown. */
     @Nullable Boolean allows(LuaState x, Object[] values) {
         Args words = new Args();
         String problem = ScriptCall.arguments(x, values, words, scripting().isAs72());

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the scripts of one replica share: their compiled forms, the globals, and what they reach outside. Owned by the
+ * The state shared by the scripts of one replica: compiled scripts, globals and the host environment. Owned by the
  * engine thread.
  */
 public final class Scripting implements CommandContext {
@@ -37,81 +37,84 @@ public final class Scripting implements CommandContext {
     private @Nullable Rights rights;
     private @Nullable ChangeRecorder recorder;
 
-    /** What scripts reach beside the keyspace. */
+    /** The environment of scripts apart from the keyspace. */
     public interface Surroundings {
-        /** All slots, nobody who listens, no users. */
+        /** Owns all slots, and has no subscribers and no users. */
         Surroundings NONE = new Surroundings() {};
 
-        /** Whether the slot is one of this group's; the same on each replica. */
+        /** Returns whether this group owns the slot. The result is the same on every replica. */
         default boolean owns(int slot) {
             return true;
         }
 
-        /** Whether this group has all slots. */
+        /** Returns whether this group owns all slots. */
         default boolean ownsAll() {
             return true;
         }
 
-        /** A message leaves, on the replica that answers. */
+        /** Publishes a message. Only the replica that replies to the client delivers it. */
         default void publish(boolean shard, byte[] channel, byte[] message) {}
 
         /** redis.log; 0 = debug, 3 = warning. */
         default void log(int level, String line) {}
 
-        /** What a user with these rights may do. Depends on them only. */
+        /** Returns the ACL permissions of a user. The result depends only on the arguments. */
         default Rights rights(String user, String rights) {
-            throw new IllegalStateException("no users here");
+            throw new IllegalStateException("this context has no ACL users");
         }
 
-        /** A script begins to run. */
+        /** Called when a script starts. */
         default void begins(RunningScript script) {}
 
-        /** It has run for some time since it was asked last. Ends it with a {@link dev.balsa.node.lua.LimitExceeded}. */
+        /** Called periodically while a script runs. May abort it with a {@link dev.balsa.node.lua.LimitExceeded}. */
         default void goesOn(RunningScript script) {}
 
-        /** It is about to write for the first time. May end it, too, if all replicas do. */
+        /** Called before a script's first write. May also abort the script, provided that all replicas do. */
         default void willWrite(RunningScript script) {}
 
         /**
-         * It has allocated all that it may. Whether it may have {@code bytes} more: the same wherever it runs.
+         * Called when a script reaches its memory limit. Returns whether it may allocate {@code bytes} more; the result
+         * is the same on every replica.
          *
-         * @param times how often it has asked by now
+         * @param times the number of such requests so far
          */
         default boolean mayGrow(RunningScript script, long times, long bytes) {
             return false;
         }
 
         /**
-         * It asks what differs from node to node. Writes the reply, which is the same wherever the script runs.
+         * Runs a command whose result is specific to a node. The reply written is the same on every replica.
          *
-         * @param call tells the calls of the script apart
+         * @param call distinguishes the calls within the script
          */
         default void ask(RunningScript script, long call, Args args, RespWriter reply) {
             reply.error("ERR This Redis command is not allowed from script");
         }
 
-        /** It has ended. */
+        /** Called when a script ends. */
         default void ended() {}
 
-        /** A script was refused a command, with an error line that begins with its minus. */
+        /** Called when a script's command is rejected. The error line includes the leading minus. */
         default void refused(Args args, String line) {}
 
-        /** What a script replies, from there on, is the error of one of its commands. */
+        /** Called when a script's reply, starting at {@code from}, is the error of one of its commands. */
         default void repliesKnownError(RespWriter reply, int from) {}
 
-        /** A script has run a command. */
+        /** Called after a script has run a command. */
         default void called(Command command, int database, Args args, RespWriter reply) {}
     }
 
-    /** What the user who runs a script may do. */
+    /** The ACL permissions of the user who runs a script. */
     public interface Rights {
-        /** Whether a command would be allowed. */
+        /** Returns whether a command would be allowed. */
         boolean allows(Args args);
 
-        /** Why a command is denied, which is noted; null if it is not. */
+        /** Returns and records the reason a command is denied, or returns null if it is allowed. */
         @Nullable String denied(Args args);
 
-        /** The error line of a command that is denied for what its options lead to; null if it is not. */
+        /**
+         * Returns the error line if a command is denied because of the keys that its options refer to, otherwise null.
+         */
         @Nullable String problem(Args args);
     }
 
@@ -120,7 +123,7 @@ public final class Scripting implements CommandContext {
         this.surroundings = surroundings;
     }
 
-    /** Those of the replica on which the call runs: there is no other context. */
+    /** Returns the instance of the replica that runs the call. This class is the only implementation of the context. */
     static Scripting of(Call call) {
         return (Scripting) call.context();
     }
@@ -149,7 +152,7 @@ public final class Scripting implements CommandContext {
         return recorder;
     }
 
-    /** Who notes from now on what commands do; null: nobody. */
+    /** Sets the recorder of command effects; null for none. */
     public void recorder(@Nullable ChangeRecorder by) {
         recorder = by;
     }
@@ -195,12 +198,12 @@ public final class Scripting implements CommandContext {
         return made;
     }
 
-    /** A script that was read here lately with EVAL_RO, which leaves no trace in the state. */
+    /** Returns a script recently run on this replica by EVAL_RO, which does not change the replicated state. */
     Scripts.@Nullable Script read(String sha) {
         return readScripts.get(sha);
     }
 
-    /** Remembers a script that was read. */
+    /** Caches a script that EVAL_RO ran. */
     void read(Scripts.Script script) {
         if (readScripts.putLast(script.sha(), script) == null) {
             readBytes += script.body().length;
@@ -210,13 +213,13 @@ public final class Scripting implements CommandContext {
         }
     }
 
-    /** Forgets the scripts that were read. */
+    /** Clears the cache of scripts that EVAL_RO ran. */
     void forgetRead() {
         readScripts.clear();
         readBytes = 0;
     }
 
-    /** The next run, in the name of a command. */
+    /** Prepares the next run on behalf of a command. */
     ScriptRun run(Call call, String name, ScriptFlags flags, boolean reads) {
         ScriptRun next = run;
         if (next == null) {
@@ -232,13 +235,13 @@ public final class Scripting implements CommandContext {
         return functions;
     }
 
-    /** Whether there is such a function, and it says that it only reads. */
+    /** Returns whether the function exists and has the no-writes flag. */
     public boolean onlyReads(Scripts of, String function) {
         FunctionIndex.Function found = of.libraries().isEmpty() ? null : functions(of).find(function);
         return found != null && found.flags().noWrites();
     }
 
-    /** How many functions these libraries have. */
+    /** Returns the number of functions in these libraries. */
     public int functionCount(Scripts of) {
         return of.libraries().isEmpty() ? 0 : functions(of).size();
     }
@@ -263,7 +266,7 @@ public final class Scripting implements CommandContext {
         return made;
     }
 
-    /** Whether the leader had no memory left when it took the command. */
+    /** Returns whether the leader was out of memory when it accepted the command. */
     boolean memoryFull() {
         return memoryFull;
     }
@@ -272,7 +275,7 @@ public final class Scripting implements CommandContext {
         memoryFull = full;
     }
 
-    /** What the user may do who runs the script; null: everything. */
+    /** The ACL permissions of the user who runs the script; null if unrestricted. */
     @Nullable Rights rights() {
         return rights;
     }

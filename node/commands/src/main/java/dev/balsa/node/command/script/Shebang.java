@@ -4,11 +4,14 @@ import dev.balsa.proto.resp.InlineRequest;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The first line of a script or a library, {@code #!lua name="x"}. Stateless. */
+/** Parses the first line of a script or a library, such as {@code #!lua name="x"}. Stateless. */
 final class Shebang {
     private Shebang() {}
 
-    /** Its words, with quotes as in redis-cli; null if those do not balance, or a zero byte ends it for Redis. */
+    /**
+     * Splits the line into words, with quoting as in redis-cli. Returns null if the quotes are unbalanced or the line
+     * contains a zero byte, at which Redis would end it.
+     */
     static String @Nullable [] words(byte[] text, int end) {
         for (int i = 0; i < end; i++) {
             if (text[i] == 0) {
@@ -26,7 +29,7 @@ final class Shebang {
         return texts;
     }
 
-    /** Whether there are quotes in it: before there were any, such a script was refused. */
+    /** Returns whether the line contains quotes, which are rejected unless the Redis 7.2 semantics are enabled. */
     static boolean isQuoted(byte[] text) {
         for (int i = 0; i < text.length && text[i] != '\n' && text[0] == '#'; i++) {
             if (text[i] == '"' || text[i] == '\'') {

@@ -1,4 +1,4 @@
-/** Scripts and functions, and what they reach through redis.call. */
+/** Scripts and functions, and the {@code redis} library that they call. */
 @NullMarked
 package dev.balsa.node.command.script;
 

@@ -25,7 +25,8 @@ final class ClientSessionCommands {
     /** A subcommand of BALSA. */
     static final Row SESSION = write("sender", 5, ClientSessionCommands::session, NOSCRIPT, NO_MULTI).of("server")
             .internal().requires(Feature.SESSIONS)
-            .doc("7.2.0", "O(N), N = replies kept", "Has a group keep what the writes of a link were answered.");
+            .doc("7.2.0", "O(N), N = cached replies",
+                    "Opens, acknowledges or recovers a client session, which caches the replies to writes.");
 
     private ClientSessionCommands() {}
 

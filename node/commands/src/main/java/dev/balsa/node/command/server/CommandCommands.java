@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * COMMAND and its subcommands, answered from a table of specs alone, in the shapes of Redis 7.2. Commands come in the
- * order of the table, where Redis has the order of a hash table. Keeps nothing; thread-safe.
+ * COMMAND and its subcommands, served from a table of specs in the reply formats of Redis 7.2. Commands are listed in
+ * table order, whereas Redis uses hash table order. Stateless and thread-safe.
  */
 public final class CommandCommands {
     private final SpecTable table;
@@ -120,7 +120,7 @@ public final class CommandCommands {
         boolean script = spec.categories().contains("scripting");
         int found = KeyPositions.find(spec, request, positions::add);
         if (found == KeyPositions.MALFORMED && script) {
-            // A script may have no keys, so a count that cannot be right counts as 0.
+            // A script may have no keys, so an invalid key count is treated as 0.
             positions.clear();
         } else if (found == KeyPositions.MALFORMED || !script && lacksKeys(spec, request)) {
             reply.error(CommandError.INVALID_ARGUMENTS);
@@ -138,7 +138,7 @@ public final class CommandCommands {
         }
     }
 
-    /** Whether there are none where the command counts them, or names them behind a word. */
+    /** Returns whether a command that takes counted keys, or keys after a keyword, has none. */
     private static boolean lacksKeys(CommandSpec spec, Args request) {
         for (KeySpec keys : spec.keySpecs()) {
             if (keys.find() instanceof KeySpec.Count && KeyPositions.find(keys, request, _ -> {}) == 0) {
@@ -148,7 +148,7 @@ public final class CommandCommands {
         return spec.name().startsWith("xread") && KeyPositions.find(spec, request, _ -> {}) == 0;
     }
 
-    /** The request that stands behind COMMAND GETKEYS. */
+    /** Returns the request that follows COMMAND GETKEYS. */
     private static Args behind(Args args) {
         Args request = new Args();
         request.reset(args.array());
@@ -168,7 +168,7 @@ public final class CommandCommands {
     }
 
     private static String flagsOf(CommandSpec spec, Args request, int position) {
-        // What is done with the keys of these two depends on their options.
+        // The key flags of these two commands depend on their options.
         if (spec.name().equals("set")) {
             return has(request, 3, "GET") ? "RW ACCESS UPDATE" : "OW UPDATE";
         }

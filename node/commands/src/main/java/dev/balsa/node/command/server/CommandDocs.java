@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people want to know of commands, in the shape of COMMAND DOCS of Redis 7.0. The history of a command follows
- * from the versions of its arguments. Stateless.
+ * Writes command documentation in the format of Redis 7.0's COMMAND DOCS. The history of a command is derived from the
+ * versions of its arguments. Stateless.
  */
 final class CommandDocs {
     private static final Pattern DOT = Pattern.compile("\\.");
 
     private CommandDocs() {}
 
-    /** Writes a map from the names of the commands to what is known of them. */
+    /** Writes a map from command names to their documentation. */
     static void write(List<CommandSpec> specs, RespWriter reply) {
         reply.map(specs.size());
         for (CommandSpec spec : specs) {
@@ -65,7 +65,7 @@ final class CommandDocs {
             history.forEach((version, names) -> {
                 reply.array(2);
                 reply.bulk(version);
-                reply.bulk("Takes " + String.join(", ", names) + ".");
+                reply.bulk("Added " + String.join(", ", names) + ".");
             });
         }
         if (!doc.arguments().isEmpty()) {
@@ -116,7 +116,7 @@ final class CommandDocs {
         }
     }
 
-    /** What came with which version, the oldest first. */
+    /** Returns the arguments added in each version, oldest first. */
     private static Map<String, List<String>> history(List<Argument> arguments) {
         Comparator<String> byNumbers = Comparator.comparing(
                 version -> Stream.of(DOT.split(version)).map(Integer::valueOf).toList(), CommandDocs::compare);

@@ -70,12 +70,12 @@ final class CrossGroupExecution {
 
     private List<Change> runWithRemoteKeys() {
         KeyChanges noted = state.keyspace().changes();
-        state.keyspace().changes(null); // Nobody is to hear that they come and go.
+        state.keyspace().changes(null); // Inserting and removing remote keys must not emit events.
         if (!wholes.isEmpty()) {
             state.slots().sweep(commitRequest.slots(), state.keyspace()::removeKeys);
             state.slots().visited(commitRequest.slots());
         }
-        // Slots that come or go may have keys of these names here.
+        // Keys with the same names may exist locally in slots that are being migrated.
         List<Change> before = new ArrayList<>();
         takeOut(before);
         try {
@@ -152,7 +152,7 @@ final class CrossGroupExecution {
         }
     }
 
-    /** A value that is too large for a log stays unchanged in its participant, and the reply says so. */
+    /** A value that is too large for a log entry stays unchanged in its participant, and the reply reports that. */
     private void addChanged(List<Change> changed) {
         int left = Math.clamp((long) RETURNED_TIMES * commitRequest.mostBytes(), RETURNED_MIN_BYTES, 1 << 30);
         for (RemoteKeys.Place place : remoteKeys.changed()) {
@@ -194,7 +194,7 @@ final class CrossGroupExecution {
         }
     }
 
-    /** Puts values under their keys; an empty one removes what is there. */
+    /** Stores values under their keys. An empty value deletes the key. */
     static void put(Args args, int from, int to, ReplicaState state) {
         for (int i = from; i < to; i += VALUE_WORDS) {
             Database database = state.keyspace().database((int) number(args, i, state.keyspace().databases() - 1L));
@@ -207,7 +207,7 @@ final class CrossGroupExecution {
             database.remove(key, 0, key.length);
         } else if (DumpPayload.restore(value, 0, value.length, database, key, deadlineMillis)
                 != DumpPayload.Restored.DONE) {
-            throw new IllegalStateException("a value that was lent cannot be read");
+            throw new IllegalStateException("cannot restore the value of a remote key");
         }
     }
 }

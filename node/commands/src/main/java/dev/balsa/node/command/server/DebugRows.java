@@ -18,51 +18,52 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import java.util.HexFormat;
 
-/** DEBUG: what tests of clients and servers ask for. */
+/** The subcommands of DEBUG that test suites of clients and servers use. */
 final class DebugRows {
-    /** Switches of Redis' own insides, which tests turn and which have no counterpart here. */
-    public static final String SWITCH = "Accepted, without effect here.";
+    /** The summary of switches for Redis internals, which test suites set and which have no counterpart in Balsa. */
+    public static final String SWITCH = "Has no effect. Accepted for compatibility.";
 
     static final Row DEBUG = container("debug", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server").internal()
-            .doc("1.0.0", "depends on the subcommand", "For tests of servers and clients.").subs(
+            .doc("1.0.0", "depends on the subcommand", "Provides helpers for testing servers and clients.").subs(
                     elsewhere("aof-flush-sleep", 3, ADMIN, NOSCRIPT).of("server").doc("7.0.0", "O(1)", SWITCH),
                     elsewhere("change-repl-id", 2, ADMIN, NOSCRIPT).of("server").doc("4.0.0", "O(1)", SWITCH),
                     elsewhere("digest", 2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)", "Replies with a digest of all data on this node."),
+                            .doc("1.0.0", "O(1)", "Returns a digest of all data on this node."),
                     read("digest-value", -2, DebugRows::digestValue, ADMIN, NOSCRIPT).of("server")
                             .keys("RO", 2, -1, 1)
-                            .doc("5.0.0", "O(N), N = elements", "Replies with the digest of each value."),
+                            .doc("5.0.0", "O(N), N = elements", "Returns the digest of the value of each key."),
                     elsewhere("error", 3, ADMIN, NOSCRIPT).of("server")
-                            .doc("3.0.0", "O(1)", "Replies with the given error."),
+                            .doc("3.0.0", "O(1)", "Returns the given error."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("1.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("jmap", 2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(N), N = bytes of the heap", "Writes the heap to a file."),
+                            .doc("1.0.0", "O(N), N = bytes of the heap", "Returns a class histogram of the Java heap."),
                     elsewhere("loadaof", 2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)", "Replies at once: what was answered is in the log."),
+                            .doc("1.0.0", "O(1)",
+                                    "Returns immediately, because all acknowledged writes are already in the log."),
                     elsewhere("log", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("5.0.0", "O(1)", "Writes a line to the server's log."),
                     read("object", 3, DebugRows::object, ADMIN, NOSCRIPT).of("server").key("RO", 2)
-                            .doc("1.0.0", "O(1)", "Tells how a value is kept."),
+                            .doc("1.0.0", "O(1)", "Returns low-level information about how a value is stored."),
                     elsewhere("pause-cron", 3, ADMIN, NOSCRIPT).of("server").doc("7.2.0", "O(1)", SWITCH),
                     elsewhere("protocol", 3, ADMIN, NOSCRIPT).of("server")
-                            .doc("6.0.0", "O(1)", "Replies with a value of the given type of the protocol."),
+                            .doc("6.0.0", "O(1)", "Returns a sample reply of the given protocol type."),
                     elsewhere("quicklist-packed-threshold", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("7.0.0", "O(1)", SWITCH),
                     elsewhere("reload", -2, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(N), N = keys", "Writes the dump, as SAVE does; the data stay in memory."),
+                            .doc("1.0.0", "O(N), N = keys", "Writes a dump, as SAVE does. The data stays in memory."),
                     elsewhere("replybuffer", 4, ADMIN, NOSCRIPT).of("server").doc("7.0.0", "O(1)", SWITCH),
                     read("sdslen", 3, DebugRows::sdsLength, ADMIN, NOSCRIPT).of("server").key("RO", 2)
-                            .doc("1.0.0", "O(1)", "Replies with the lengths of a key and its string."),
+                            .doc("1.0.0", "O(1)", "Returns the lengths of a key name and its string value."),
                     elsewhere("set-active-expire", 3, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)", "Switches the removal of dead keys off or on."),
+                            .doc("1.0.0", "O(1)", "Enables or disables the background deletion of expired keys."),
                     elsewhere("set-disable-deny-scripts", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("7.0.0", "O(1)", SWITCH),
                     elsewhere("set-skip-checksum-validation", 3, ADMIN, NOSCRIPT).of("server")
                             .doc("6.2.0", "O(1)", SWITCH),
                     elsewhere("sleep", 3, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(1)", "Replies after the given seconds."),
+                            .doc("1.0.0", "O(1)", "Replies after the given number of seconds."),
                     elsewhere("stringmatch-len", 4, ADMIN, NOSCRIPT).of("server")
-                            .doc("1.0.0", "O(N*M), N and M = lengths", "Matches text with a glob pattern."));
+                            .doc("1.0.0", "O(N*M), N and M = lengths", "Matches a string against a glob pattern."));
 
     /** Type, version and checksum of a payload. */
     private static final int DUMP_EXTRA_BYTES = 1 + 2 + 8;

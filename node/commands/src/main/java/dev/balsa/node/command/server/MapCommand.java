@@ -13,25 +13,25 @@ import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.log.Feature;
 
 /**
- * BALSA SETMAP and SETGROUPS: the cluster's nodes, members and groups change. A member of an older version answers
- * the entry with an error that nobody reads, and keeps to its configuration; so whoever changes them first asks
- * whether all can follow.
+ * BALSA SETMAP and SETGROUPS, which change the cluster's nodes, members and groups. A member of an older release
+ * applies such an entry as an error that is discarded, and keeps its static configuration. The caller must therefore
+ * check first that all members support these commands.
  */
 final class MapCommand {
-    /** That of the map which follows from the configurations. */
+    /** The epoch of the map that is derived from the nodes' configuration. */
     private static final long FIRST_EPOCH = 1;
 
     static final Row SETMAP = write("setmap", 3, MapCommand::setMap, NOSCRIPT, NO_MULTI).of("server")
             .internal().requires(Feature.CLUSTER_CHANGES)
-            .doc("7.2.0", "O(N), N = nodes and groups", "Replaces the cluster map, if nobody else has meanwhile.");
+            .doc("7.2.0", "O(N), N = nodes and groups", "Replaces the cluster map unless it was changed concurrently.");
 
     static final Row SETGROUPS = write("setgroups", 3, MapCommand::setGroups, NOSCRIPT, NO_MULTI).of("server")
             .internal().requires(Feature.CLUSTER_CHANGES)
-            .doc("7.2.0", "O(N), N = groups", "Replaces the number of groups to be, if nobody else has meanwhile.");
+            .doc("7.2.0", "O(N), N = groups", "Sets the desired number of groups unless it was changed concurrently.");
 
     private MapCommand() {}
 
-    // BALSA SETMAP map: takes effect if it is the next one. Replies whether it does, and the map in force.
+    // BALSA SETMAP map: takes effect if the map has the next epoch. Replies with whether it did, and the current map.
     private static void setMap(Call call) {
         ClusterMap next;
         try {
@@ -51,7 +51,7 @@ final class MapCommand {
         call.reply().bulk(map.bytes());
     }
 
-    // BALSA SETGROUPS plan: the same of the number of groups.
+    // BALSA SETGROUPS plan: the same for the desired number of groups.
     private static void setGroups(Call call) {
         ClusterSpec next;
         try {

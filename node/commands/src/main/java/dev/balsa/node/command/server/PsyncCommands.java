@@ -14,23 +14,26 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Row;
 import java.util.List;
 
-/** What a redis-server says that follows a node. */
+/** The commands that a Redis replica sends to a node. */
 public final class PsyncCommands {
     public static final List<Command> TABLE = table(
             elsewhere("psync", -3, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI).of("server")
                     .syntax("replicationid offset:integer")
-                    .doc("2.8.0", "O(N), N = keys", "Sends a copy of all data, or what was missed, then each change."),
+                    .doc("2.8.0", "O(N), N = keys",
+                            "Starts a full or partial resynchronization of a Redis replica, then streams all changes."),
             elsewhere("sync", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI).of("server")
-                    .doc("1.0.0", "O(N), N = keys", "Sends a copy of all data, and then each change."),
+                    .doc("1.0.0", "O(N), N = keys",
+                            "Starts a full synchronization of a Redis replica, then streams all changes."),
             elsewhere("replconf", -1, ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY).of("server").internal()
-                    .doc("3.0.0", "O(1)", "Hears what a server that is about to follow says of itself."));
+                    .doc("3.0.0", "O(1)", "Configures the replication stream of a Redis replica."));
 
-    /** For a moment that all groups have in common. */
+    /** Used to obtain a consistent cut across all groups. */
     static final Row HOLD = elsewhere("hold", -3, ADMIN, NOSCRIPT, NO_MULTI).of("server").internal()
-            .doc("7.2.0", "O(N), N = groups", "Holds up writes of the groups led here for some milliseconds.");
+            .doc("7.2.0", "O(N), N = groups", "Briefly pauses writes in the groups that this node leads.");
 
     static final Row FEEDS = elsewhere("feeds", 2, NOSCRIPT).of("server")
-            .doc("7.2.0", "O(N), N = groups", "Names the streams of changes, with the id where each goes on.");
+            .doc("7.2.0", "O(N), N = groups",
+                    "Returns the key of each change feed and the ID from which to read new changes.");
 
     private PsyncCommands() {}
 }

@@ -18,14 +18,14 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.KeySpec;
 import java.util.List;
 
-/** Commands of Redis that cannot mean anything here: each says why, and what to use instead. */
+/** Redis commands that do not apply to Balsa. Each error gives the reason and the alternative. */
 public final class RefusedCommands {
-    private static final String RAFT = "replication is Raft. 'balsa node --join HOST:PORT' starts a node that "
-            + "joins a cluster; 'balsa migrate' takes over the data of a running Redis";
+    private static final String RAFT = "replication uses Raft. Use 'balsa node --join HOST:PORT' to add a node to a"
+            + " cluster, or 'balsa migrate' to copy the data of a running Redis";
     private static final String NO_MODULES = "native modules cannot run in a Java process. Use the built-in commands";
 
     public static final List<Command> TABLE = table(
-            refused("migrate", -6, "slots move as a whole, not key by key. Use DUMP and RESTORE, or 'balsa import'",
+            refused("migrate", -6, "slots migrate as a whole, not key by key. Use DUMP and RESTORE, or 'balsa import'",
                     WRITE, MOVABLEKEYS)
                     .of("generic").acl("dangerous").key("RW ACCESS DELETE", 3)
                     .keys(new KeySpec("RW ACCESS DELETE INCOMPLETE", "KEYS", -2, new KeySpec.Range(-1, 1, 0)))
@@ -34,11 +34,12 @@ public final class RefusedCommands {
                     .of("server").since("5.0.0"),
             refused("slaveof", 3, RAFT, ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
                     .of("server").replaced("5.0.0", "REPLICAOF").since("1.0.0"),
-            refused("restore-asking", -4, "no slot is ever half moved. Use RESTORE",
+            refused("restore-asking", -4, "slots migrate atomically. Use RESTORE",
                     WRITE, DENYOOM, ASKING)
                     .of("server").key("OW UPDATE", 1).silent().acl("keyspace", "dangerous").internal().since("3.0.0"),
             container("module", -2).of("server")
-                    .doc("4.0.0", "depends on the subcommand", "Native modules: none, and none can be loaded.").subs(
+                    .doc("4.0.0", "depends on the subcommand",
+                            "Provides compatibility only. Native modules cannot be loaded.").subs(
                     refused("load", -3, NO_MODULES,
                             ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                             .of("server").since("4.0.0"),
@@ -49,7 +50,7 @@ public final class RefusedCommands {
                             ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                             .of("server").since("4.0.0"),
                     elsewhere("list", 2, ADMIN, NOSCRIPT).of("server").tips("nondeterministic_output_order")
-                            .doc("4.0.0", "O(N), N = modules", "Lists modules."),
+                            .doc("4.0.0", "O(N), N = modules", "Lists the loaded modules. Always empty."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("5.0.0", "O(1)", "Lists the subcommands.")));
 
     private RefusedCommands() {}

@@ -11,20 +11,21 @@ import dev.balsa.node.state.metadata.RestartLease;
 import dev.balsa.proto.resp.Args;
 
 /**
- * BALSA LEASE: a node asks whether it may stop, see {@link RestartLease}. A member of an older version answers its
- * entry with an error that nobody reads, and changes nothing, so it needs no new form of the log.
+ * BALSA LEASE: a node requests permission to stop; see {@link RestartLease}. A member of an older release applies the
+ * entry as an error that is discarded and changes nothing, so the command needs no feature gate.
  */
 final class RestartLeaseCommand {
     private static final long MILLIS_MAX = 600_000;
 
     static final Row LEASE = write("lease", -4, RestartLeaseCommand::lease, NOSCRIPT, NO_MULTI).of("server")
             .internal()
-            .doc("7.2.0", "O(1)", "Lets one node of the cluster stop at a time.");
+            .doc("7.2.0", "O(1)", "Acquires or releases the restart lease, which lets one node stop at a time.");
 
     private RestartLeaseCommand() {}
 
-    // BALSA LEASE node milliseconds [since]: 0 milliseconds give it back; since: that of a lease whose node is back.
-    // Replies whether the node has it, who has it, since when, until when, and what time it is.
+    // BALSA LEASE node milliseconds [since]: 0 milliseconds releases the lease, and {@code since} is the start time of
+    // a lease whose holder has returned. Replies with whether the lease was granted, its holder, its start and end
+    // times, and the current time.
     private static void lease(Call call) {
         Args args = call.args();
         String node = args.text(2);

@@ -25,31 +25,31 @@ import dev.balsa.node.command.stream.StreamReadCommands;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Commands on the server: the node's administration serves them, but for the few that look at one key. */
+/** The rows of the server commands. The node's admin backend serves them, except for the few that inspect a key. */
 public final class ServerCommands {
     public static final List<Command> TABLE = table(
             container("command", -1, LOADING, STALE).of("server").acl("connection")
                     .tips("nondeterministic_output_order")
-                    .doc("2.8.13", "O(N), N = commands", "Tells about all commands.").subs(
+                    .doc("2.8.13", "O(N), N = commands", "Returns details of all commands.").subs(
                     elsewhere("count", 2, LOADING, STALE).of("server").acl("connection")
-                            .doc("2.8.13", "O(1)", "Counts the commands."),
+                            .doc("2.8.13", "O(1)", "Returns the number of commands."),
                     elsewhere("docs", -2, LOADING, STALE).of("server").acl("connection")
                             .tips("nondeterministic_output_order")
                             .syntax("[command-name...]")
-                            .doc("7.0.0", "O(N), N = commands asked for",
-                                    "Replies with what people want to know of commands."),
+                            .doc("7.0.0", "O(N), N = commands requested",
+                                    "Returns the documentation of commands."),
                     elsewhere("getkeys", -3, LOADING, STALE).of("server").acl("connection")
-                            .doc("2.8.13", "O(N), N = arguments", "Finds the keys in a command."),
+                            .doc("2.8.13", "O(N), N = arguments", "Extracts the key names from a command."),
                     elsewhere("getkeysandflags", -3, LOADING, STALE).of("server").acl("connection")
                             .doc("7.0.0", "O(N), N = arguments",
-                                    "Finds the keys in a command and what is done with them."),
+                                    "Extracts the key names and their access flags from a command."),
                     elsewhere("help", 2, LOADING, STALE).of("server").acl("connection")
                             .doc("5.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("info", -2, LOADING, STALE).of("server").acl("connection")
                             .tips("nondeterministic_output_order")
                             .syntax("[command-name...]")
-                            .doc("2.8.13", "O(N), N = commands asked for",
-                                    "Replies with what programs want to know of commands."),
+                            .doc("2.8.13", "O(N), N = commands requested",
+                                    "Returns the arity, flags and key specifications of commands."),
                     elsewhere("list", -2, LOADING, STALE).of("server").acl("connection")
                             .tips("nondeterministic_output_order")
                             .syntax("[FILTERBY filterby=(MODULE module-name | ACLCAT category | PATTERN pattern)]")
@@ -57,133 +57,140 @@ public final class ServerCommands {
             elsewhere("info", -1, LOADING, STALE).of("server").acl("dangerous")
                     .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
                     .syntax("[section...]")
-                    .doc("1.0.0", "O(1)", "Tells about the server, in sections."),
+                    .doc("1.0.0", "O(1)", "Returns information and statistics about the server."),
             container("config", -2).of("server")
                     .doc("2.0.0", "depends on the subcommand", "Reads and changes the configuration.").subs(
                     elsewhere("get", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("parameter=(parameter)...")
-                            .doc("2.0.0", "O(N), N = parameters", "Replies with configuration parameters."),
+                            .doc("2.0.0", "O(N), N = parameters", "Returns the values of configuration parameters."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("5.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("resetstat", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .doc("2.0.0", "O(1)", "Sets the statistics back to zero."),
+                            .doc("2.0.0", "O(1)", "Resets the server's statistics."),
                     elsewhere("rewrite", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .doc("2.8.0", "O(1)", "Writes the configuration in effect to its file."),
+                            .doc("2.8.0", "O(1)", "Writes the effective configuration to the configuration file."),
                     elsewhere("set", -4, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("parameter_value=(parameter value)...")
-                            .doc("2.0.0", "O(N), N = parameters", "Changes configuration parameters.")),
+                            .doc("2.0.0", "O(N), N = parameters", "Sets configuration parameters.")),
             elsewhere("time", 1, LOADING, STALE, FAST).of("server").tips("nondeterministic_output")
-                    .doc("2.6.0", "O(1)", "Replies with the time of the server."),
+                    .doc("2.6.0", "O(1)", "Returns the server's time."),
             elsewhere("lastsave", 1, LOADING, STALE, FAST).of("server").acl("dangerous", "admin")
                     .tips("nondeterministic_output")
-                    .doc("1.0.0", "O(1)", "Replies with the time of the last snapshot."),
+                    .doc("1.0.0", "O(1)", "Returns the Unix time of this node's last dump."),
             elsewhere("save", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI).of("server")
-                    .doc("1.0.0", "O(N), N = keys", "Takes a snapshot of every group led here and waits for it."),
+                    .doc("1.0.0", "O(N), N = keys",
+                            "Writes all keys of this node to an RDB dump and waits for completion."),
             elsewhere("bgsave", -1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING).of("server")
                     .syntax("[SCHEDULE^3.2.2]")
-                    .doc("1.0.0", "O(1)", "Starts a snapshot of every group led here."),
+                    .doc("1.0.0", "O(1)", "Writes all keys of this node to an RDB dump in the background."),
             elsewhere("bgrewriteaof", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING).of("server")
-                    .doc("1.0.0", "O(1)", "Starts a snapshot and shortens the log."),
+                    .doc("1.0.0", "O(1)", "Starts a snapshot of every replica on this node, which compacts its log."),
             elsewhere("shutdown", -1, ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY).of("server")
                     .syntax("[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [ABORT^7.0.0]")
-                    .doc("1.0.0", "O(1)", "Hands leadership over and stops the server."),
+                    .doc("1.0.0", "O(1)", "Transfers leadership and shuts down the server."),
             DebugRows.DEBUG,
             container("latency", -2).of("server")
-                    .doc("2.8.13", "depends on the subcommand", "Tells about events that took long.").subs(
+                    .doc("2.8.13", "depends on the subcommand", "Inspects latency events.").subs(
                     elsewhere("doctor", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("nondeterministic_output", "request_policy:all_nodes", "response_policy:special")
-                            .doc("2.8.13", "O(1)", "Reports what is unusual about latency."),
+                            .doc("2.8.13", "O(1)", "Returns a human-readable latency report."),
                     elsewhere("graph", 3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("nondeterministic_output", "request_policy:all_nodes", "response_policy:special")
                             .syntax("event")
-                            .doc("2.8.13", "O(1)", "Draws the times of an event."),
+                            .doc("2.8.13", "O(1)", "Returns a latency graph for an event."),
                     elsewhere("help", 2, LOADING, STALE).of("server")
                             .doc("2.8.13", "O(1)", "Lists the subcommands."),
                     elsewhere("histogram", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("nondeterministic_output", "request_policy:all_nodes", "response_policy:special")
                             .syntax("[command...]")
                             .doc("7.0.0", "O(N), N = commands",
-                                    "Replies with distributions of the time that commands take."),
+                                    "Returns the latency distributions of commands."),
                     elsewhere("history", 3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("nondeterministic_output", "request_policy:all_nodes", "response_policy:special")
                             .syntax("event")
-                            .doc("2.8.13", "O(1)", "Replies with the times of an event."),
+                            .doc("2.8.13", "O(1)", "Returns the latency samples of an event."),
                     elsewhere("latest", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("nondeterministic_output", "request_policy:all_nodes", "response_policy:special")
-                            .doc("2.8.13", "O(1)", "Replies with the latest time of every event."),
+                            .doc("2.8.13", "O(1)", "Returns the latest latency sample of every event."),
                     elsewhere("reset", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:agg_sum")
                             .syntax("[event...]")
-                            .doc("2.8.13", "O(1)", "Forgets the times of events.")),
+                            .doc("2.8.13", "O(1)", "Resets the latency samples of events.")),
             container("slowlog", -2).of("server")
-                    .doc("2.2.12", "depends on the subcommand", "Tells about commands that took long.").subs(
+                    .doc("2.2.12", "depends on the subcommand", "Inspects the log of slow commands.").subs(
                     elsewhere("get", -2, ADMIN, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "nondeterministic_output")
                             .syntax("[count:integer]")
-                            .doc("2.2.12", "O(N), N = entries replied", "Replies with entries of the slow log."),
+                            .doc("2.2.12", "O(N), N = entries returned", "Returns entries of the slow log."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("6.2.0", "O(1)", "Lists the subcommands."),
                     elsewhere("len", 2, ADMIN, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output")
-                            .doc("2.2.12", "O(1)", "Counts the entries of the slow log."),
+                            .doc("2.2.12", "O(1)", "Returns the number of entries in the slow log."),
                     elsewhere("reset", 2, ADMIN, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .doc("2.2.12", "O(N), N = entries", "Empties the slow log.")),
-            container("memory", -2).of("server").doc("4.0.0", "depends on the subcommand", "Tells about memory.").subs(
+                            .doc("2.2.12", "O(N), N = entries", "Clears the slow log.")),
+            container("memory", -2).of("server").doc("4.0.0", "depends on the subcommand",
+                    "Inspects memory usage.").subs(
                     elsewhere("doctor", 2).of("server")
                             .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-                            .doc("4.0.0", "O(1)", "Reports what is unusual about memory."),
+                            .doc("4.0.0", "O(1)", "Returns a human-readable report of memory problems."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("4.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("malloc-stats", 2).of("server")
                             .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-                            .doc("4.0.0", "O(1)", "Replies with the figures of the allocator."),
+                            .doc("4.0.0", "O(1)", "Returns the statistics of the allocator."),
                     elsewhere("purge", 2).of("server")
                             .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                            .doc("4.0.0", "depends on the heap", "Asks for unused memory to be given back."),
+                            .doc("4.0.0", "depends on the heap", "Requests the release of unused memory."),
                     elsewhere("stats", 2).of("server")
                             .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
-                            .doc("4.0.0", "O(1)", "Replies with the figures of memory."),
+                            .doc("4.0.0", "O(1)", "Returns memory usage statistics."),
                     read("usage", -3, ServerCommands::memoryUsage).of("server").key("RO", 2)
                             .syntax("key [SAMPLES count:integer]")
-                            .doc("4.0.0", "O(1)", "Estimates the bytes that a key and its value take.")),
+                            .doc("4.0.0", "O(1)", "Estimates the memory usage of a key and its value in bytes.")),
             elsewhere("role", 1, NOSCRIPT, LOADING, STALE, FAST).of("server").acl("dangerous", "admin")
-                    .doc("2.8.12", "O(1)", "Replies with the part that the node plays in replication."),
+                    .doc("2.8.12", "O(1)", "Returns the replication role of the node."),
             elsewhere("wait", 3, BLOCKING).group("generic").acl("connection")
                     .tips("request_policy:all_shards", "response_policy:agg_min")
                     .syntax("numreplicas:integer timeout:integer")
-                    .doc("3.0.0", "O(1)", "Waits until writes of the connection are on replicas."),
+                    .doc("3.0.0", "O(1)", "Blocks until the connection's writes have been replicated."),
             elsewhere("waitaof", 4, NOSCRIPT, BLOCKING).group("generic").acl("connection")
                     .tips("request_policy:all_shards", "response_policy:agg_min")
-                    .doc("7.2.0", "O(1)", "Waits until writes of the connection are on disk, here and on replicas."),
+                    .doc("7.2.0", "O(1)", "Blocks until the connection's writes are on disk, locally and on replicas."),
             elsewhere("failover", -1, ADMIN, NOSCRIPT, STALE).of("server")
                     .syntax("[TO target=(host port:integer [FORCE])] [ABORT] [TIMEOUT milliseconds:integer]")
-                    .doc("6.2.0", "O(1)", "Hands the leadership of every group led here over."),
+                    .doc("6.2.0", "O(1)", "Transfers the leadership of every group that this node leads."),
             elsewhere("lolwut", -1, READONLY, FAST).of("server")
                     .syntax("[VERSION version:integer]")
-                    .doc("5.0.0", "O(1)", "Draws something and shows the version."),
+                    .doc("5.0.0", "O(1)", "Displays computer art and the version."),
             container("balsa", -2).of("server")
-                    .doc("7.2.0", "depends on the subcommand", "What nodes and proxies of Balsa ask each other.").subs(
+                    .doc("7.2.0", "depends on the subcommand", "Provides Balsa's administrative commands and the"
+                            + " internal commands of nodes and proxies.").subs(
                     ScriptCommands.AS, ScriptCommands.ASREAD, WaitingCommands.AWAIT,
                     HistoryCommands.BACKUP, HistoryCommands.BACKUPS,
                     elsewhere("digest", -2, ADMIN, NOSCRIPT).of("server")
-                            .doc("7.2.0", "O(1)", "Replies with the digest of every group on this node."),
+                            .doc("7.2.0", "O(1)", "Returns the digest of every group on this node."),
                     KeyCommands.EVICT, SourceCommands.APPLY, SourceCommands.FOLLOW,
                     HistoryCommands.AT, HistoryCommands.EVENTS, HistoryCommands.HISTORY, HistoryCommands.KEYS,
                     TransactionCommands.EXEC, TransactionCommands.EXECFREE, TransactionCommands.EXECREAD,
                     PsyncCommands.FEEDS, elsewhere("from", -4, NOSCRIPT, NO_MULTI).of("server").internal()
-                            .doc("7.2.0", "that of the command", "Runs a command of a client that tracks keys."),
+                            .doc("7.2.0", "depends on the command",
+                                    "Runs a command for a client that has key tracking enabled."),
                     ScriptCommands.FULL, UserCommands.GETUSERS, elsewhere("group", -4, NOSCRIPT, NO_MULTI).of("server")
-                            .doc("7.2.0", "that of the command", "Runs a command without keys in one group led here."),
+                            .doc("7.2.0", "depends on the command",
+                                    "Runs a command without keys in one group that this node leads."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("7.2.0", "O(1)", "Lists the subcommands."),
                     elsewhere("heat", 4, NOSCRIPT).of("server").internal()
-                            .doc("7.2.0", "O(N), N = slots", "Tells which slots of a group led here make its load."),
+                            .doc("7.2.0", "O(N), N = slots",
+                                    "Returns the load by slot of a group that this node leads."),
                     SlotCommands.HELD, elsewhere("leads", 3, NOSCRIPT, LOADING, STALE).of("server").internal()
-                            .doc("7.2.0", "O(N), N = groups", "Tells which groups are led here, and where slots are."),
+                            .doc("7.2.0", "O(N), N = groups",
+                                    "Returns the groups that this node leads and the owners of slots."),
                     elsewhere("level", 3, ADMIN, NOSCRIPT).of("server")
-                            .doc("7.2.0", "O(1)", "Lets this node write what the version before cannot read."),
+                            .doc("7.2.0", "O(1)", "Raises this node's cluster version, which prevents a downgrade."),
                     PsyncCommands.HOLD, elsewhere("map", -2, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("7.2.0", "O(N), N = groups", "Replies with the cluster map as one protobuf message."),
+                            .doc("7.2.0", "O(N), N = groups", "Returns the cluster map as a protobuf message."),
                     ScriptCommands.KEEP, RestartLeaseCommand.LEASE, TwoPhaseCommitCommands.PREPARE,
                             TwoPhaseCommitCommands.OUTCOME,
                     TwoPhaseCommitCommands.PEEK, TwoPhaseCommitCommands.RETURN, ScriptCommands.SCRIPT,
@@ -194,13 +201,13 @@ public final class ServerCommands {
                             SlotRunCommand.SLOTRUN,
                     SlotCommands.SLOTS, HistoryCommands.SLOW,
                     elsewhere("status", 2, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("7.2.0", "O(N), N = groups", "Tells about this node and its groups."),
+                            .doc("7.2.0", "O(N), N = groups", "Returns the status of this node and its replicas."),
                     elsewhere("track", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
-                            .doc("7.2.0", "O(N), N = prefixes", "Has a process told which keys change."),
+                            .doc("7.2.0", "O(N), N = prefixes", "Subscribes a process to key invalidations."),
                     WaitingCommands.UNBLOCK, WaitingCommands.RECHECK,
                     TransactionCommands.UNWATCH,
                     elsewhere("users", -2, NOSCRIPT, LOADING, STALE).of("server").internal()
-                            .doc("7.2.0", "O(N), N = users", "Replies with the users that this node knows."),
+                            .doc("7.2.0", "O(N), N = users", "Returns the ACL users known to this node."),
                     ScriptCommands.VERDICT, TransactionCommands.WATCH, StreamReadCommands.XFROM));
 
     private ServerCommands() {}

@@ -23,31 +23,31 @@ import java.util.Locale;
 import java.util.Map;
 
 /*
- * Slots go from group to group by entries of both logs, which SlotStates explains:
+ * Slots migrate between groups through entries in both logs; SlotStates explains the protocol:
  *
  *     to both       BALSA SLOTS SHOW                     BALSA HELD
  *     to the source BALSA SLOTS ORDER own target slots   BALSA SLOTS CANCEL [target slots]
  *                   BALSA SLOTS FENCE attempt target slots
  *                   BALSA SLOTS GIVEN attempt            BALSA SLOTS KEPT attempt
- *     to the target BALSA SLOTIN TAKE own source attempt turn slots
- *                   BALSA SLOTIN PUT source attempt piece       [database key deadline value] ...
- *                   BALSA SLOTS OWN source attempt piece marks time [database key deadline value] ...
+ *     to the target BALSA SLOTIN TAKE own source attempt epoch slots
+ *                   BALSA SLOTIN PUT source attempt batch       [database key expiry value] ...
+ *                   BALSA SLOTS OWN source attempt batch marks time [database key expiry value] ...
  *                   BALSA SLOTS REFUSE source attempt    BALSA SLOTS END own
  *
- * `own` are the slots that the group was bootstrapped with: they count if none has ever moved. An empty value: the key
- * is gone.
+ * `own` lists the slots that the group was bootstrapped with, which apply until the first migration. An empty value
+ * means that the key was deleted.
  */
 
-/** What makes slots move from group to group. Stateless. */
+/** The internal commands of slot migration. Stateless. */
 public final class SlotCommands {
     static final Row SLOTS = write("slots", -3, SlotCommands::slots, NOSCRIPT, NO_MULTI).of("server").internal()
             .requires(Feature.SLOT_MIGRATION)
-            .doc("7.2.0", "O(N), N = keys that change", "Moves slots from group to group.");
+            .doc("7.2.0", "O(N), N = keys that change", "Controls the migration of slots between groups.");
     static final Row SLOTIN = write("slotin", -6, SlotCommands::slotIn, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .internal().requires(Feature.SLOT_MIGRATION)
-            .doc("7.2.0", "O(N), N = keys", "Brings keys of slots that move to this group.");
+            .doc("7.2.0", "O(N), N = keys", "Imports the keys of slots that are migrating to this group.");
     static final Row HELD = read("held", 2, SlotCommands::held, NOSCRIPT, NO_MULTI).of("server").internal()
-            .doc("7.2.0", "O(1)", "Tells how many slots a group has, and how often that has changed.");
+            .doc("7.2.0", "O(1)", "Returns the number of slots that a group holds and the version of its slot states.");
 
     private static final int ENTRY_WORDS = 4;
 
@@ -121,7 +121,8 @@ public final class SlotCommands {
     }
 
     /**
-     * Those whose keys it shows, and its version; nothing as long as it has the slots that it was bootstrapped with.
+     * Replies with the number of slots whose keys the group exposes, and the version of its slot states. The reply is
+     * empty while the group has the slots that it was bootstrapped with.
      */
     private static void held(Call call) {
         SlotStates slots = call.state().slots();
@@ -143,7 +144,8 @@ public final class SlotCommands {
         BitSet own = Slots.parse(args.text(3));
         BitSet desired = Slots.parse(args.text(5));
         if (call.state().source().isFollowed()) {
-            call.reply().error("ERR the cluster follows another server: slots can move when that has ended");
+            call.reply().error("ERR cannot move slots while the cluster replicates another server; finish or abort"
+                    + " 'balsa migrate' first");
             return;
         }
         if (slots.version() == 0 && !own.intersects(desired)) {
@@ -202,7 +204,7 @@ public final class SlotCommands {
         }
     }
 
-    // Replies how many slots the group has by now, -1: the attempt does not begin.
+    // Replies with the number of slots that the group holds, or -1 if the attempt is rejected.
     private static void take(Call call) {
         Args args = call.args();
         ReplicaState state = call.state();
@@ -228,7 +230,7 @@ public final class SlotCommands {
             DumpPayload.Restored restored = DumpPayload.restore(
                     args.array(), args.offset(i + 3), args.length(i + 3), database, key, number(args, i + 2));
             if (restored != DumpPayload.Restored.DONE) {
-                throw new IllegalStateException("a value that moves cannot be read: " + restored);
+                throw new IllegalStateException("cannot restore a migrated value: " + restored);
             }
         }
     }
@@ -238,7 +240,7 @@ public final class SlotCommands {
         ReplicaState state = call.state();
         int source = (int) number(args, 3);
         long attempt = number(args, 4);
-        // One that comes again, or behind a gap, changes nothing.
+        // A duplicate or out-of-order batch is not applied.
         if (!state.slots().tryAccept(source, attempt, (int) number(args, 5))) {
             say(call, state.slots().refuse(source, attempt));
             return;
@@ -249,7 +251,7 @@ public final class SlotCommands {
         say(call, state.slots().own(source, attempt));
     }
 
-    /** What was dead for clients of the source stays dead, also where this group's time is behind. */
+    /** Keys that have expired for the source's clients stay expired, even if this group's log time is behind. */
     private static void advanceTime(ReplicaState state, long sourceMillis) {
         long now = state.keyspace().logMillis();
         if (sourceMillis <= now) {

@@ -24,26 +24,29 @@ import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
 
 /**
- * BALSA SLOTRUN source attempt piece [database time size command] ...: a piece of slots that are coming, as commands
- * that build a large value or change it. Each runs at the source's time, and must leave a value of that size; if one
- * does not, the attempt is void. Stateless.
+ * BALSA SLOTRUN source attempt batch [database time size command] ...: a batch of a slot migration, in the form of
+ * commands that build or change a large value. Each command runs at the source's time and must leave a value of the
+ * given size; otherwise the attempt is aborted. Stateless.
  */
 public final class SlotRunCommand {
-    /** In the place of a size: it is not known. */
+    /** Marks a size as unknown. */
     public static final long ANY_SIZE = -1;
 
     static final Row SLOTRUN = write("slotrun", -5, SlotRunCommand::slotRun, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .internal().requires(Feature.LARGE_VALUE_MIGRATION)
-            .doc("7.2.0", "that of the commands", "Brings large values of slots that move to this group.");
+            .doc("7.2.0", "depends on the commands", "Imports large values of slots that are migrating to this group.");
 
     private static final int HEAD_WORDS = 5;
     private static final int COMMAND_WORDS = 4;
-    /** Nobody reads their replies. */
+    /** The replies of the commands are discarded. */
     private static final int REPLY_MAX_BYTES = 1 << 16;
 
     private SlotRunCommand() {}
 
-    /** Elements of a large value, bytes of a string; {@link #ANY_SIZE} of what is packed. */
+    /**
+     * Returns the number of elements of a large value or bytes of a string, or {@link #ANY_SIZE} for a compact
+     * encoding.
+     */
     public static long size(Database database, int ref) {
         EntryView entry = database.entry(ref);
         if (entry.isLarge()) {

@@ -30,32 +30,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A tool brings over what another server does. The group knows how far it is, so the tool may send everything again
- * whose outcome it does not know:
+ * The migration tool forwards the commands of a source server. The group records its replication offset, so the tool
+ * can safely resend anything whose outcome it does not know:
  *
- *     BALSA FOLLOW key BEGIN before id      from nothing, or from another source: all keys go
+ *     BALSA FOLLOW key BEGIN before id      start, or switch to another source; deletes all keys
  *     BALSA APPLY  key id from  end database words word ...  end database words word ...
- *     BALSA FOLLOW key MOVE id offset id offset ...         the same data, counted from another place, or from several:
- *                                                           a Redis Cluster has a stream for each master
- *     BALSA FOLLOW key END id                               clients may write, and time goes on
- *     BALSA FOLLOW key VALUE database                       what the source's commands see under the key
+ *     BALSA FOLLOW key MOVE id offset id offset ...         keep the data and continue from one or more new positions:
+ *                                                           a Redis Cluster has one stream per master
+ *     BALSA FOLLOW key END id                               allow client writes and resume expiry
+ *     BALSA FOLLOW key VALUE database                       read the key as the source's commands see it
  *
- * The key says which group is meant. Each replies where the group stands.
+ * The key selects the group. Each command except VALUE replies with the group's position.
  */
 
-/** What makes a group follow another server, as `balsa migrate` has it do. Stateless. */
+/** The commands with which `balsa migrate` makes a group replicate another server. Stateless. */
 public final class SourceCommands {
-    /** An older member would not know them, and have other data. */
+    /** A member of an older release would not know these commands, and its data would diverge. */
     static final Row FOLLOW = write("follow", -4, SourceCommands::follow, NOSCRIPT, NO_MULTI).of("server")
             .key("RW UPDATE", 2).silent().internal().requires(Feature.FOLLOW)
-            .doc("7.2.0", "O(1)", "Has a group follow another server, or no longer.");
+            .doc("7.2.0", "O(1)", "Starts or stops the replication of another server into a group.");
     static final Row APPLY = write("apply", -5, SourceCommands::apply, NOSCRIPT, NO_MULTI, DENYOOM).of("server")
             .key("RW UPDATE", 2).silent().internal()
-            .doc("7.2.0", "that of the commands", "Runs commands of the server that a group follows.");
+            .doc("7.2.0", "depends on the commands", "Applies commands from the server that a group replicates.");
 
     /**
-     * What a master of a cluster does with FLUSHALL: it has some slots, and this group others. FLUSHALL or FLUSHDB and
-     * the slots follow.
+     * Represents a flush on one master of a Redis Cluster, whose slots differ from this group's. The arguments are
+     * FLUSHALL or FLUSHDB, and the slots.
      */
     public static final String EMPTY = "BALSA-EMPTY";
 
@@ -76,13 +76,13 @@ public final class SourceCommands {
         }
         if (args.is(3, "BEGIN") && args.count() == 6) {
             if (call.state().slots().isMigrating()) {
-                call.reply().error("ERR slots are moving between groups: wait for them, or balsa cluster cancel");
+                call.reply().error("ERR a slot migration is in progress; wait for it, or run 'balsa cluster cancel'");
                 return;
             }
             if (args.is(4, "-") ? !source.isFollowed() : source.find(args.text(4)) != null) {
                 begin(call, args.text(5));
             } else if (source.find(args.text(5)) == null) {
-                call.reply().error("ERR another one follows a server here");
+                call.reply().error("ERR another migration is already running on this group");
                 return;
             }
         } else if (args.is(3, "MOVE") && args.count() >= 8 && args.count() % 2 == 0) {
@@ -112,7 +112,7 @@ public final class SourceCommands {
         }
     }
 
-    /** Returns whether the group is there now; else it has replied. */
+    /** Returns whether the group is at the new position; otherwise an error has been written. */
     private static boolean moves(Call call, SourcePosition source) {
         Args args = call.args();
         List<String> ids = new ArrayList<>();
@@ -129,13 +129,13 @@ public final class SourceCommands {
         if (from != null && from.offset() == offset) {
             source.replace(from, ids, offsets);
         } else if (source.find(ids.getFirst()) == null) {
-            call.reply().error("ERR the group is not there");
+            call.reply().error("ERR the group is not at the expected replication offset");
             return false;
         }
         return true;
     }
 
-    /** As DUMP has it, and its deadline; also if it is due: the source may have prolonged it since. */
+    /** Replies with the DUMP payload and the expiry time, even if that has passed: the source may have extended it. */
     private static void value(Call call, long now) {
         if (!call.readsRange(4, 0, call.keyspace().databases() - 1L, null)) {
             return;
@@ -159,14 +159,14 @@ public final class SourceCommands {
         for (Args all : List.of(Args.of("FLUSHALL"), Args.of("FUNCTION", "FLUSH"))) {
             Command flush = call.context().commands().find(all);
             if (flush != null) {
-                // As a command, so that those who follow this group hear of it.
+                // Run as a command, so that it appears in this group's change stream.
                 Execution.run(flush, call.with(all));
             }
         }
         call.state().source().begin(id);
     }
 
-    // BALSA APPLY key id from [end database words word ...]: commands up to where the group stands are passed over.
+    // BALSA APPLY key id from [end database words word ...]: commands at or before the group's offset are skipped.
     private static void apply(Call call) {
         Args args = call.args();
         SourcePosition.Stream source = call.state().source().find(args.text(3));
@@ -182,12 +182,12 @@ public final class SourceCommands {
             return;
         }
         long now = call.nowMillis();
-        // What is due is there for the source, which may prolong it.
+        // Keys past their expiry time stay visible, because the source may extend their TTL.
         call.keyspace().timeOfLoading(now);
         String problem = applyAll(call, source);
         call.keyspace().time(now, now);
         if (problem != null) {
-            call.reply().error("ERR stopped at " + source.offset() + ": " + problem);
+            call.reply().error("ERR replication stopped at offset " + source.offset() + ": " + problem);
         } else {
             call.reply().integer(source.offset());
         }
@@ -200,14 +200,14 @@ public final class SourceCommands {
         int next = FIRST;
         for (int i = FIRST; i < all.count(); i = next) {
             if (i + 2 >= all.count()) {
-                return "malformed";
+                return "malformed batch";
             }
             long end = all.number(i);
             int database = (int) all.number(i + 1);
             int count = (int) all.number(i + 2);
             next = i + 3 + count;
             if (end < 0 || database < 0 || database >= call.keyspace().databases() || count < 0 || next > all.count()) {
-                return database >= call.keyspace().databases() ? "there is no database " + database : "malformed";
+                return database >= call.keyspace().databases() ? "there is no database " + database : "malformed batch";
             }
             if (end <= source.offset()) {
                 continue;
@@ -232,18 +232,18 @@ public final class SourceCommands {
         }
         Command command = Transaction.find(inner.context().commands(), inner.args(), false);
         if (command == null) {
-            return "'" + inner.cText(0) + "' is not known here";
+            return "unsupported command '" + inner.cText(0) + "'";
         }
         RespWriter reply = inner.reply();
         reply.reset();
         Execution.run(command, inner);
         inner.state().markReadyKeys();
         boolean failed = !reply.isLost() && reply.length() > 0 && reply.array()[0] == '-';
-        return failed ? "'" + inner.cText(0) + "' replies "
+        return failed ? "'" + inner.cText(0) + "' failed: "
                 + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1) : null;
     }
 
-    /** A master of a cluster was emptied. By a command for each slot: those who follow this group hear of it. */
+    /** Applies a flush of one cluster master as one DEL per slot, so that it appears in this group's change stream. */
     private static void empty(Call call, BitSet slots, boolean all) {
         Command delete = call.context().commands().find(Args.of("DEL", ""));
         if (delete == null) {

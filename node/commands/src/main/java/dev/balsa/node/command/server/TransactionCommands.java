@@ -24,42 +24,44 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
 /**
- * Transactions. What clients say is served by the frontend, which queues; what the groups get to see of it are the
- * subcommands of BALSA. The table is the contents page; methods follow in its order.
+ * Transactions. The frontend serves the client commands and queues the transaction; groups see only the subcommands of
+ * BALSA. The methods are in the order of the table.
  */
 public final class TransactionCommands {
     public static final List<Command> TABLE = table(
             elsewhere("multi", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions").acl("transaction")
-                    .doc("1.2.0", "O(1)", "Begins a transaction: commands are queued until EXEC."),
+                    .doc("1.2.0", "O(1)", "Starts a transaction. Commands are queued until EXEC."),
             elsewhere("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG).group("transactions").acl("transaction")
-                    .doc("1.2.0", "that of the commands", "Runs the commands queued since MULTI as one."
-                            + " Values of keys of several groups must fit in cross-group-max-bytes."),
+                    .doc("1.2.0", "depends on the commands", "Runs the commands queued since MULTI atomically. If the"
+                            + " keys span groups, their values must fit in cross-group-max-bytes."),
             elsewhere("discard", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
                     .acl("transaction")
-                    .doc("2.0.0", "O(N), N = commands queued", "Forgets the commands queued since MULTI."),
+                    .doc("2.0.0", "O(N), N = commands queued", "Discards the commands queued since MULTI."),
             elsewhere("watch", -2, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
                     .acl("transaction").keys("RO", 1, -1, 1).syntax("key...")
-                    .doc("2.2.0", "O(N), N = keys", "Makes the next EXEC depend on keys staying as they are."),
+                    .doc("2.2.0", "O(N), N = keys",
+                            "Watches keys, so that the next EXEC is aborted if any of them changes."),
             elsewhere("unwatch", 1, NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY).group("transactions")
                     .acl("transaction")
-                    .doc("2.2.0", "O(1)", "Forgets the keys that were watched."));
+                    .doc("2.2.0", "O(1)", "Stops watching all keys."));
 
-    // Subcommands of BALSA, between fronts and groups.
+    // Internal subcommands of BALSA, sent by frontends to groups.
     static final Row EXEC = write("exec", -3, call -> exec(call, false), NOSCRIPT, NO_MULTI, DENYOOM)
             .of("server").internal()
-            .doc("7.2.0", "that of the commands", "Runs the commands of a transaction.");
+            .doc("7.2.0", "depends on the commands", "Runs the commands of a transaction.");
     static final Row EXECFREE = write("execfree", -3, call -> exec(call, false), NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "that of the commands", "Runs the commands of a transaction that needs no memory.");
+            .doc("7.2.0", "depends on the commands",
+                    "Runs the commands of a transaction that needs no additional memory.");
     static final Row EXECREAD = read("execread", -3, call -> exec(call, true), NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "that of the commands", "Runs the commands of a transaction that only reads.");
+            .doc("7.2.0", "depends on the commands", "Runs the commands of a read-only transaction.");
     static final Row WATCH = write("watch", -3, TransactionCommands::watch, NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = keys", "Marks keys as watched and replies with the ids of the marks.");
+            .doc("7.2.0", "O(N), N = keys", "Marks keys as watched and returns the IDs of the marks.");
     static final Row UNWATCH = write("unwatch", -5, TransactionCommands::unwatch, NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = keys", "Takes a watcher from marks.");
+            .doc("7.2.0", "O(N), N = keys", "Removes a watcher from watch marks.");
 
     private static final String MALFORMED = "ERR malformed transaction";
 
@@ -83,12 +85,12 @@ public final class TransactionCommands {
         reply.array(transaction.commands());
         for (long k = 1; transaction.next(args); k++) {
             run(inner.next(transaction.database(), Transaction.seedOf(call.seed(), k)), reads);
-            // Who waits is served at the end, but in the order in which the keys become ready.
+            // Blocked clients are served at the end, but in the order in which the keys became ready.
             call.state().markReadyKeys();
         }
     }
 
-    /** One of them: whatever becomes of it, the others run. */
+    /** Runs one command of the transaction. Its failure does not stop the others. */
     private static void run(Call inner, boolean reads) {
         Command command = Transaction.find(inner.context().commands(), inner.args(), reads);
         if (command == null) {

@@ -40,29 +40,35 @@ final class TwoPhaseCommitCommands {
     static final Row PREPARE = write("lend", -8, call -> run(call, TwoPhaseCommitCommands::prepare), NOSCRIPT, NO_MULTI)
             .of("server")
             .internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "O(N), N = bytes", "Lends keys to a command that runs in another group.");
+            .doc("7.2.0", "O(N), N = bytes",
+                    "Prepares a cross-group transaction in a participant: locks and reads its keys.");
     static final Row PEEK = read("peek", -3, TwoPhaseCommitCommands::peek, NOSCRIPT, NO_MULTI).of("server").internal()
-            .doc("7.2.0", "that of the command", "Reads a group that is lent as a whole.");
+            .doc("7.2.0", "depends on the command", "Runs a read in a participant whose slots are all locked.");
     static final Row COMMIT =
             write("settle", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI,
             DENYOOM).of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "that of the command", "Runs a command with keys that other groups have lent.");
+            .doc("7.2.0", "depends on the command",
+                    "Commits a cross-group transaction in its coordinator by running the command.");
     static final Row SETTLEFREE =
             write("settlefree", -10, call -> run(call, TwoPhaseCommitCommands::commit), NOSCRIPT, NO_MULTI)
             .of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "that of the command", "As SETTLE, for a command that needs no memory.");
+            .doc("7.2.0", "depends on the command",
+                    "Commits like SETTLE, for a command that needs no additional memory.");
     static final Row RETURN =
             write("return", -3, call -> run(call, TwoPhaseCommitCommands::release), NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = bytes", "Gives a group back what it has lent.");
+            .doc("7.2.0", "O(N), N = bytes",
+                    "Applies the changes of a cross-group transaction in a participant and releases its locks.");
     static final Row OUTCOME =
             write("outcome", -3, call -> run(call, TwoPhaseCommitCommands::outcome), NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = bytes", "Says what became of a command, or that it will never run.");
+            .doc("7.2.0", "O(N), N = bytes",
+                    "Returns the outcome of a cross-group transaction, or aborts it if it has not committed.");
     static final Row COMMITTED =
             write("settled", -2, call -> run(call, TwoPhaseCommitCommands::committed), NOSCRIPT, NO_MULTI)
             .of("server").internal().requires(Feature.TRANSACTIONS)
-            .doc("7.2.0", "O(N), N = commands", "Forgets commands whose keys are all back.");
+            .doc("7.2.0", "O(N), N = commands",
+                    "Discards the records of transactions that all participants have released.");
 
     private TwoPhaseCommitCommands() {}
 
@@ -149,7 +155,7 @@ final class TwoPhaseCommitCommands {
         }
     }
 
-    /** The watchers stay: their client leaves when all is over. */
+    /** Checks the watched keys. The watches are kept; the client removes them when the transaction ends. */
     private static boolean areUnchanged(Args args, int to, ReplicaState state) {
         boolean unchanged = true;
         for (int i = Prepare.MARKS_AT; i < to; i += 3) {

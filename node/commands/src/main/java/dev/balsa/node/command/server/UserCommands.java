@@ -25,62 +25,63 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Users. What clients say is served by the front; what the group that keeps the users gets to see of it is a subcommand
- * of BALSA.
+ * ACL users. The frontend serves the client commands; the group that stores the users sees only subcommands of BALSA.
  */
 public final class UserCommands {
     public static final List<Command> TABLE = table(
             container("acl", -2).of("server")
-                    .doc("6.0.0", "depends on the subcommand", "Tells about users and changes them.").subs(
+                    .doc("6.0.0", "depends on the subcommand", "Inspects and manages ACL users.").subs(
                     elsewhere("cat", -2, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("[category]")
-                            .doc("6.0.0", "O(1)", "Lists the categories, or the commands of one."),
+                            .doc("6.0.0", "O(1)", "Lists the ACL categories, or the commands in one category."),
                     elsewhere("deluser", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("username...")
                             .doc("6.0.0", "O(1)", "Deletes users and closes their connections."),
                     elsewhere("dryrun", -4, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("username command [arg...]")
-                            .doc("7.0.0", "O(1)", "Tells whether a user may run a command."),
+                            .doc("7.0.0", "O(1)", "Checks whether a user may run a command, without running it."),
                     elsewhere("genpass", -2, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("[bits:integer]")
-                            .doc("6.0.0", "O(1)", "Makes a password."),
+                            .doc("6.0.0", "O(1)", "Generates a random password."),
                     elsewhere("getuser", 3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("username")
-                            .doc("6.0.0", "O(N), N = rules", "Replies with the rules of a user."),
+                            .doc("6.0.0", "O(N), N = rules", "Returns the ACL rules of a user."),
                     elsewhere("help", 2, LOADING, STALE).of("server").doc("6.0.0", "O(1)", "Lists the subcommands."),
                     elsewhere("list", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("6.0.0", "O(N), N = users", "Lists users with their rules."),
+                            .doc("6.0.0", "O(N), N = users", "Lists the users with their ACL rules."),
                     elsewhere("load", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("6.0.0", "O(N), N = users", "Makes the users of the ACL file the cluster's."),
+                            .doc("6.0.0", "O(N), N = users",
+                                    "Replaces the cluster's users with those in the ACL file."),
                     elsewhere("log", -2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .syntax("[operation=(count:integer | RESET)]")
-                            .doc("6.0.0", "O(N), N = entries", "Lists what was denied lately."),
+                            .doc("6.0.0", "O(N), N = entries", "Lists recent ACL denials."),
                     elsewhere("save", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                            .doc("6.0.0", "O(N), N = users", "Writes the users into the ACL file."),
+                            .doc("6.0.0", "O(N), N = users", "Saves the users to the ACL file."),
                     elsewhere("setuser", -3, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
                             .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                             .syntax("username [rule...]")
-                            .doc("6.0.0", "O(N), N = rules", "Makes or changes a user."),
+                            .doc("6.0.0", "O(N), N = rules", "Creates or modifies a user."),
                     elsewhere("users", 2, ADMIN, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("6.0.0", "O(N), N = users", "Lists the names of users."),
+                            .doc("6.0.0", "O(N), N = users", "Lists the user names."),
                     elsewhere("whoami", 2, NOSCRIPT, LOADING, STALE).of("server")
-                            .doc("6.0.0", "O(1)", "Replies with the name of the connection's user.")));
+                            .doc("6.0.0", "O(1)", "Returns the user name of the connection.")));
 
-    // Subcommands of BALSA, between fronts and groups.
+    // Internal subcommands of BALSA, sent by frontends to groups.
     static final Row GETUSERS =
             read("getusers", 2, UserCommands::getUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
                     .of("server").internal()
-                    .doc("7.2.0", "O(N), N = users", "Replies with the users of the cluster.");
+                    .doc("7.2.0", "O(N), N = users", "Returns the ACL users of the cluster.");
     static final Row SETUSERS =
             write("setusers", -3, UserCommands::setUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
                     .of("server").internal()
-                    .doc("7.2.0", "O(N), N = users", "Changes users, if nobody else has meanwhile.");
+                    .doc("7.2.0", "O(N), N = users", "Changes ACL users unless they were changed concurrently.");
 
     private UserCommands() {}
 
-    // BALSA SETUSERS version [name rules ...]: empty rules delete. Replies whether it was done, the version, and all.
+    // BALSA SETUSERS version [name rules ...]: empty rules delete the user. Replies with whether the change took
+    // effect, the version, and all users.
     private static void setUsers(Call call) {
         Args args = call.args();
         if (args.count() % 2 == 0) {
@@ -105,7 +106,7 @@ public final class UserCommands {
         append(users, call.reply());
     }
 
-    // BALSA GETUSERS: the version, names and rules.
+    // BALSA GETUSERS: replies with the version, and the name and rules of each user.
     private static void getUsers(Call call) {
         SharedUsers users = call.state().cluster().users();
         call.reply().array(1 + 2L * users.rules().size());

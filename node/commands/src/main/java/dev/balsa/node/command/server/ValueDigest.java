@@ -18,8 +18,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The digest of one value, whatever the order it was written in and however it is kept. It is that of redis-server, so
- * that a copy can be compared with what it was made from.
+ * The digest of one value, independent of insertion order and encoding. It equals redis-server's digest, so that a copy
+ * can be compared with its source.
  */
 final class ValueDigest {
     static final int BYTES = 20;
@@ -33,7 +33,7 @@ final class ValueDigest {
     private final int ref;
     private final byte[] digest = new byte[BYTES];
 
-    /** @param keyAt the argument that names the key behind {@code ref} */
+    /** @param keyAt the index of the argument that names the key at {@code ref} */
     ValueDigest(Call call, int keyAt, int ref) {
         this.call = call;
         this.db = call.db();
@@ -79,7 +79,7 @@ final class ValueDigest {
         return digest;
     }
 
-    /** As Redis numbers them. */
+    /** Mixes in Redis' number for the type. */
     private void type(int number) {
         mix(digest, new byte[] {0, 0, 0, (byte) number});
     }
@@ -124,7 +124,7 @@ final class ValueDigest {
         join(digest, one);
     }
 
-    /** For what has no order. */
+    /** Combines unordered elements. */
     private void join(byte[] into, byte[] bytes) {
         byte[] hash = sha1.digest(bytes);
         for (int i = 0; i < BYTES; i++) {
@@ -132,7 +132,7 @@ final class ValueDigest {
         }
     }
 
-    /** For what has an order. */
+    /** Combines ordered elements. */
     private void mix(byte[] into, byte[] bytes) {
         join(into, bytes);
         System.arraycopy(sha1.digest(into), 0, into, 0, BYTES);

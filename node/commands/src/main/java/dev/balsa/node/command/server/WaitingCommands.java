@@ -15,20 +15,22 @@ import dev.balsa.node.state.Waiters;
 import dev.balsa.node.state.Waiters.End;
 import dev.balsa.proto.resp.Args;
 
-/** What groups say to themselves of clients that wait. */
+/** Internal commands for blocked clients. */
 final class WaitingCommands {
     /** A subcommand of BALSA. */
     static final Row UNBLOCK = write("unblock", 4, WaitingCommands::unblock, NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(log(N)), N = clients that wait", "Ends the waiting of a client.");
+            .doc("7.2.0", "O(log(N)), N = blocked clients", "Unblocks a blocked client.");
 
     static final Row RECHECK = write("recheck", 2, WaitingCommands::recheck, NOSCRIPT, NO_MULTI)
             .of("server").internal()
-            .doc("7.2.0", "O(N), N = keys with waiting clients", "Serves the clients that wait for idle entries.");
+            .doc("7.2.0", "O(N), N = keys with blocked clients",
+                    "Serves the blocked clients that wait for idle stream entries.");
 
     static final Row AWAIT = read("await", -4, WaitingCommands::await, BLOCKING, NOSCRIPT, NO_MULTI)
             .of("server").internal().keys("RO", 3, -1, 1)
-            .doc("7.2.0", "O(N), N = keys", "Waits until there is something under a key, and takes nothing.");
+            .doc("7.2.0", "O(N), N = keys",
+                    "Blocks until one of the keys holds a list or sorted set, without removing anything.");
 
     private WaitingCommands() {}
 

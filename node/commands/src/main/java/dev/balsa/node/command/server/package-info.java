@@ -1,4 +1,4 @@
-/** Connections, transactions, users, the server: most are served by the frontend or by the administration. */
+/** Connection, transaction, ACL and server commands. The frontend or the admin backend serves most of them. */
 @NullMarked
 package dev.balsa.node.command.server;
 

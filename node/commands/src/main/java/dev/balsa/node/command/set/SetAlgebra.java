@@ -24,12 +24,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Nothing is gathered on the way to a reply: a member of the j-th set of a union is new if none of the sets before it
- * has it, one of an intersection is looked up in all others, smallest set first. That costs a lookup for each set and
- * saves a table of what was seen.
+ * Replies are produced without an intermediate set. In a union, a member of the j-th set is new if no earlier set
+ * contains it. In an intersection, each member of the smallest set is looked up in all others, in order of size. This
+ * costs one lookup per set and avoids a table of members already seen.
  */
 
-/** Commands on several sets. The table is the contents page; methods follow in its order. */
+/** Commands on several sets. The methods are in the order of the table. */
 public final class SetAlgebra {
     private static final String INTER_COST = "O(N*M), N = members of the smallest set, M = sets";
     private static final String UNION_COST = "O(N*M), N = members of all sets, M = sets";
@@ -38,28 +38,30 @@ public final class SetAlgebra {
     public static final List<Command> TABLE = table(
             read("sinter", -2, call -> reply(call, SetAlgebra::intersect)).of("set").keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
-                    .doc("1.0.0", INTER_COST, "Replies with the members that all given sets have."),
+                    .doc("1.0.0", INTER_COST, "Returns the intersection of sets."),
             read("sintercard", -3, SetAlgebra::sinterCard, MOVABLEKEYS).of("set").countedKeys("RO ACCESS", 1)
-                    .doc("7.0.0", INTER_COST, "Counts the members that all given sets have."),
+                    .doc("7.0.0", INTER_COST, "Returns the number of members in the intersection of sets."),
             write("sinterstore", -3, call -> store(call, SetAlgebra::intersect), DENYOOM).of("set")
                     .eventOrDel("sinterstore").key("RW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
-                    .doc("1.0.0", INTER_COST, "Stores the members that all given sets have."),
+                    .doc("1.0.0", INTER_COST, "Stores the intersection of sets in a key."),
             read("sunion", -2, call -> reply(call, SetAlgebra::unite)).of("set").keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
-                    .doc("1.0.0", UNION_COST, "Replies with the members that any of the given sets has."),
+                    .doc("1.0.0", UNION_COST, "Returns the union of sets."),
             write("sunionstore", -3, call -> store(call, SetAlgebra::unite), DENYOOM).of("set")
                     .eventOrDel("sunionstore").key("OW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
-                    .doc("1.0.0", UNION_COST, "Stores the members that any of the given sets has."),
+                    .doc("1.0.0", UNION_COST, "Stores the union of sets in a key."),
             read("sdiff", -2, call -> reply(call, SetAlgebra::subtract)).of("set").keys("RO ACCESS", 1, -1, 1)
                     .tips("nondeterministic_output_order")
-                    .doc("1.0.0", DIFF_COST, "Replies with the members of a set that no other given set has."),
+                    .doc("1.0.0", DIFF_COST,
+                            "Returns the members of the first set that are in none of the other sets."),
             write("sdiffstore", -3, call -> store(call, SetAlgebra::subtract), DENYOOM).of("set")
                     .eventOrDel("sdiffstore").key("OW UPDATE", 1).keys("RO ACCESS", 2, -1, 1)
-                    .doc("1.0.0", DIFF_COST, "Stores the members of a set that no other given set has."));
+                    .doc("1.0.0", DIFF_COST,
+                            "Stores the difference between the first set and the other sets in a key."));
 
     private SetAlgebra() {}
 
-    /** Hands the members of the result to a visitor, each once. */
+    /** Passes each member of the result to a visitor exactly once. */
     @FunctionalInterface
     private interface Operation {
         void run(Sets sets, int[] refs, Sets.Visitor result);
@@ -126,7 +128,9 @@ public final class SetAlgebra {
         call.reply().integer(result.size());
     }
 
-    /** The sets that arguments {@code from} to {@code to} (exclusive) name; null after replying an error. */
+    /**
+     * Looks up the sets in arguments {@code from} to {@code to} (exclusive). Returns null after replying with an error.
+     */
     private static int @Nullable [] find(Call call, int from, int to) {
         int[] refs = new int[to - from];
         for (int i = from; i < to; i++) {
@@ -208,7 +212,7 @@ public final class SetAlgebra {
         return true;
     }
 
-    /** Puts the smallest set first; false if one is missing, so that nothing is common to all. */
+    /** Sorts the sets by size. Returns false if one is missing, in which case the intersection is empty. */
     private static boolean sortedBySize(Sets sets, int[] refs) {
         for (int i = 0; i < refs.length; i++) {
             int ref = refs[i];

@@ -1,4 +1,4 @@
-/** Sets. */
+/** Set commands. */
 @NullMarked
 package dev.balsa.node.command.set;
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/** Commands on places: sorted sets whose scores are geohashes. */
+/** Geospatial commands, which operate on sorted sets whose scores are geohashes. */
 public final class GeoCommands {
     private static final int OPTIONS = SortedSetCommands.NX | SortedSetCommands.XX | SortedSetCommands.CHANGED;
 
@@ -40,44 +40,48 @@ public final class GeoCommands {
             write("geoadd", -5, GeoCommands::geoadd, DENYOOM).of("geo").event("zadd").key("RW UPDATE", 1)
                     .syntax("key [condition=(NX | XX)^6.2.0] [change=CH^6.2.0] "
                             + "longitude_latitude_member=(longitude:double latitude:double member)...")
-                    .doc("3.2.0", "O(M*log(N)), N = members of the set, M = given ones",
-                            "Adds members with places to a sorted set, or changes the places of those it has."),
+                    .doc("3.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                            "Adds members to a geospatial index, or updates their positions."),
             read("geopos", -2, GeoCommands::geopos).of("geo").key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("3.2.0", "O(M), M = given members", "Replies with longitude and latitude of members."),
+                    .doc("3.2.0", "O(M), M = given members",
+                            "Returns the longitude and latitude of members of a geospatial index."),
             read("geodist", -4, GeoCommands::geodist).of("geo").key("RO ACCESS", 1)
                     .syntax("key member1 member2 [unit=(M | KM | FT | MI)]")
-                    .doc("3.2.0", "O(1)", "Replies with the distance between two members."),
+                    .doc("3.2.0", "O(1)", "Returns the distance between two members of a geospatial index."),
             read("geohash", -2, GeoCommands::geohash).of("geo").key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("3.2.0", "O(M), M = given members", "Replies with the places of members as geohash texts."),
+                    .doc("3.2.0", "O(M), M = given members",
+                            "Returns the positions of members of a geospatial index as geohash strings."),
             read("geosearch", -7, call -> GeoSearch.search(call, false)).of("geo").key("RO ACCESS", 1)
                     .syntax("key " + AREA + " [WITHCOORD] [WITHDIST] [WITHHASH]")
-                    .doc("6.2.0", SEARCH_COST, "Finds the members within a circle or a box."),
+                    .doc("6.2.0", SEARCH_COST,
+                            "Returns the members of a geospatial index inside a circle, box or polygon."),
             write("geosearchstore", -8, call -> GeoSearch.search(call, true), DENYOOM).of("geo")
                     .eventOrDel("geosearchstore").key("OW UPDATE", 1).key("RO ACCESS", 2)
                     .syntax("destination:key source:key@1 " + AREA + " [STOREDIST]")
-                    .doc("6.2.0", SEARCH_COST, "Stores the members within a circle or a box in another key."),
+                    .doc("6.2.0", SEARCH_COST,
+                            "Stores the members of a geospatial index inside a circle, box or polygon in a key."),
             write("georadius", -6, call -> GeoSearch.radius(call, false, true), DENYOOM, MOVABLEKEYS).of("geo")
                     .eventOrDel("georadiusstore").key("RO ACCESS", 1)
                     .keys(keyAfter("STORE", 6)).keys(keyAfter("STOREDIST", 6))
                     .replaced("6.2.0", "GEOSEARCH and GEOSEARCHSTORE with the BYRADIUS argument")
                     .syntax(CIRCLE + " [STORE key@1] [STOREDIST key@2]")
-                    .doc("3.2.0", SEARCH_COST, "Finds or stores the members within a circle."),
+                    .doc("3.2.0", SEARCH_COST, "Returns or stores the members within a radius of a position."),
             read("georadius_ro", -6, call -> GeoSearch.radius(call, false, false)).of("geo").key("RO ACCESS", 1)
                     .replaced("6.2.0", "GEOSEARCH with the BYRADIUS argument")
                     .syntax(CIRCLE)
-                    .doc("3.2.10", SEARCH_COST, "Finds the members within a circle."),
+                    .doc("3.2.10", SEARCH_COST, "Returns the members within a radius of a position."),
             write("georadiusbymember", -5, call -> GeoSearch.radius(call, true, true), DENYOOM, MOVABLEKEYS).of("geo")
                     .eventOrDel("georadiusstore").key("RO ACCESS", 1)
                     .keys(keyAfter("STORE", 5)).keys(keyAfter("STOREDIST", 5))
                     .replaced("6.2.0", "GEOSEARCH and GEOSEARCHSTORE with the BYRADIUS and FROMMEMBER arguments")
                     .syntax(CIRCLE_AROUND + " [STORE key@1] [STOREDIST key@2]")
-                    .doc("3.2.0", SEARCH_COST, "Finds or stores the members within a circle around a member."),
+                    .doc("3.2.0", SEARCH_COST, "Returns or stores the members within a radius of a member."),
             read("georadiusbymember_ro", -5, call -> GeoSearch.radius(call, true, false)).of("geo").key("RO ACCESS", 1)
                     .replaced("6.2.0", "GEOSEARCH with the BYRADIUS and FROMMEMBER arguments")
                     .syntax(CIRCLE_AROUND)
-                    .doc("3.2.10", SEARCH_COST, "Finds the members within a circle around a member."));
+                    .doc("3.2.10", SEARCH_COST, "Returns the members within a radius of a member."));
 
     private static final String UNIT = "ERR unsupported unit provided. please use M, KM, FT, MI";
     private static final double DISTANCE_SCALE = 1e4;
@@ -85,7 +89,7 @@ public final class GeoCommands {
 
     private GeoCommands() {}
 
-    /** The key that is written, behind a word. */
+    /** The specification of a destination key that follows a keyword. */
     private static KeySpec keyAfter(String word, int from) {
         return new KeySpec("OW UPDATE", word, from, new KeySpec.Range(0, 1, 0));
     }
@@ -149,7 +153,7 @@ public final class GeoCommands {
         replyMembers(call, (reply, score) -> reply.bulk(Geohash.text(score)), RespWriter::nil);
     }
 
-    /** Replies of each member that follows the key: of its score, or that it is not there. */
+    /** Replies with one element per member listed after the key, derived from its score or marking it as missing. */
     private static void replyMembers(Call call, ObjLongConsumer<RespWriter> there, Consumer<RespWriter> missing) {
         SortedSets sets = SortedSetCommands.open(call, 1);
         if (sets == null) {
@@ -166,13 +170,16 @@ public final class GeoCommands {
         }
     }
 
-    // -- places and distances as arguments and replies --------------------------------------------------------------
+    // -- positions and distances in arguments and replies -----------------------------------------------------------
 
     static double number(Args args, int i) {
         return Score.parse(args.array(), args.offset(i), args.length(i));
     }
 
-    /** Whether arguments {@code i} and the next are a longitude and a latitude; if not, the error was replied. */
+    /**
+     * Returns whether arguments {@code i} and {@code i + 1} are a longitude and a latitude; if not, replies with an
+     * error.
+     */
     static boolean isPlace(Call call, int i) {
         double longitude = number(call.args(), i);
         double latitude = number(call.args(), i + 1);
@@ -188,7 +195,7 @@ public final class GeoCommands {
         return true;
     }
 
-    /** As C prints it with %f. */
+    /** Formats a number like C's %f. */
     private static String sixDigits(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "inf" : "-inf";
@@ -198,7 +205,7 @@ public final class GeoCommands {
         return lostSign ? "-" + text : text;
     }
 
-    /** The unit that an argument names, in meters; NaN after replying that it is none. */
+    /** Returns the unit in an argument in meters, or NaN after replying with an error. */
     static double unit(Call call, int i) {
         Args args = call.args();
         double unit = args.is(i, "M") ? 1
@@ -212,14 +219,14 @@ public final class GeoCommands {
         return unit;
     }
 
-    /** Replies a distance with four digits after the point. */
+    /** Replies with a distance rounded to four decimal places. */
     static void replyDistance(RespWriter reply, double distance) {
         long scaled = (long) Math.rint(distance * DISTANCE_SCALE);
         String digits = Long.toString(scaled % (long) DISTANCE_SCALE);
         reply.bulk(scaled / (long) DISTANCE_SCALE + "." + "0".repeat(4 - digits.length()) + digits);
     }
 
-    /** Replies longitude and latitude of a score. */
+    /** Replies with the longitude and latitude of a score. */
     static void replyPlace(RespWriter reply, long score) {
         reply.array(2);
         replyCoordinate(reply, Geohash.longitude(score));

@@ -26,7 +26,7 @@ final class GeoPolygon {
         double latitude = Math.clamp(StrictMath.toDegrees(StrictMath.atan2(z, StrictMath.hypot(x, y))), -85.0, 85.0);
         double radius = 0;
         for (int i = 0; i < longitudes.length; i++) {
-            // A way along a meridian and then along the equator is no shorter than the way to any point between.
+            // The sum of a path along a meridian and one along the equator bounds the distance to any point in between.
             radius = Math.max(radius, Math.abs(latitudes[i] - latitude) + Math.abs(longitudes[i] - longitude));
         }
         radius *= Geohash.distance(0, 0, 1, 0) * 1.001;

@@ -11,7 +11,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import org.jspecify.annotations.Nullable;
 
-/** GEOSEARCH and its relatives: their arguments, the search, the reply. One object serves one call. */
+/** Parses, runs and answers GEOSEARCH and related commands. One instance serves one call. */
 final class GeoSearch {
     private static final String NO_RADIUS = "ERR need numeric radius";
     private static final String NEGATIVE_RADIUS = "ERR radius cannot be negative";
@@ -36,7 +36,7 @@ final class GeoSearch {
     private final int keyAt;
     private int storeAt;
 
-    // Where, and how far.
+    // The center and the extent of the search.
     private boolean hasPlace;
     private boolean hasShape;
     private boolean isBox;
@@ -92,7 +92,7 @@ final class GeoSearch {
         }
         boolean reads;
         if (byMember && !search.exists) {
-            // Redis looks at neither member nor radius then.
+            // For a missing key, Redis validates neither the member nor the radius.
             search.hasPlace = true;
             search.hasShape = true;
             reads = true;
@@ -151,7 +151,7 @@ final class GeoSearch {
         return true;
     }
 
-    /** Arguments that an option of GEORADIUS takes; 0 = none of its options. */
+    /** Returns the number of arguments of a GEORADIUS option, or 0 if it is not one. */
     private int storeOption(int i, int left) {
         boolean distance = args.is(i, "STOREDIST");
         if (!mayStore || left < 1 || !(distance || args.is(i, "STORE"))) {
@@ -162,7 +162,7 @@ final class GeoSearch {
         return 2;
     }
 
-    /** Arguments that an option of GEOSEARCH takes; 0 = none of its options, below 0 = an error was replied. */
+    /** Returns the number of arguments of a GEOSEARCH option, 0 if it is not one, or -1 after an error reply. */
     private int searchOption(SortedSets sets, int i, int left) {
         if (args.is(i, "FROMMEMBER") && left >= 1 && !hasPlace) {
             return readsMember(sets, i + 1) ? 2 : -1;
@@ -305,7 +305,7 @@ final class GeoSearch {
         }
     }
 
-    /** Collects the members inside with their scores, and beside them their distances. */
+    /** Collects the members inside the area with their scores, and their distances in a parallel list. */
     private void find(SortedSets sets, ScoredMembers found, ScoredMembers distances) {
         Geohash.Area area = polygon != null ? polygon.bounds()
                 : new Geohash.Area(longitude, latitude, isBox, width, height, unit);
@@ -332,7 +332,7 @@ final class GeoSearch {
         }
     }
 
-    /** The members by distance; those at the same distance, and all without an order, as they were found. */
+    /** Orders the members by distance. Ties, and all members if no order is requested, stay in the order found. */
     private static int[] order(ScoredMembers distances, int sort) {
         if (sort != ANY_ORDER) {
             return distances.byScore();

@@ -3,15 +3,17 @@ package dev.balsa.node.command.sortedset;
 import java.util.Arrays;
 
 /*
- * A point is a cell of a grid that halves the world again and again: after `step` halvings in each direction its row
- * and column are numbers of `step` bits, and the geohash has them interleaved, columns (longitude) at the odd bits.
- * With 26 steps it has 52 bits and so is exact in a double: the score of the member. Cells of fewer steps are ranges of
- * scores, which is how areas are searched: nine cells, each at least as wide as the area's radius, cover it.
+ * A point is a cell of a grid that is formed by repeatedly halving the world. After `step` halvings in each direction,
+ * its row and column are numbers of `step` bits. The geohash interleaves them, with the column (longitude) in the odd
+ * bits. With 26 steps it has 52 bits, so it is exact in a double and serves as the member's score. A cell of fewer
+ * steps is a range of scores, which is how areas are searched: nine cells, each at least as wide as the area's radius,
+ * cover the area.
  *
- * The world is that of Web Mercator, +-85.05112878 degrees of latitude (GEOHASH itself takes +-90). All sines come from
- * StrictMath: results that are stored must be the same on every replica.
+ * The bounds are those of Web Mercator, +-85.05112878 degrees of latitude (the GEOHASH command uses +-90). All
+ * trigonometry uses StrictMath, because stored results must be the same on every replica.
  *
- * Source: G. Niemeyer's geohash (2008); Y. Ma, ardb's geohash-int, for the covering by nine cells; numbers as in Redis.
+ * Source: G. Niemeyer's geohash (2008); Y. Ma, ardb's geohash-int, for the covering by nine cells; constants as in
+ * Redis.
  */
 
 /** Geohashes, their cells and distances on the sphere. Pure functions. */
@@ -19,7 +21,7 @@ final class Geohash {
     static final double LATITUDE_MAX = 85.05112878;
     static final double LONGITUDE_MAX = 180;
 
-    /** Halvings in each direction of a member's cell. */
+    /** The number of halvings in each direction for a member's cell. */
     static final int STEPS = 26;
 
     private static final double EARTH_RADIUS_METERS = 6372797.560856;
@@ -33,7 +35,7 @@ final class Geohash {
 
     private Geohash() {}
 
-    /** The cell of a point, as the score that its member gets. */
+    /** Returns the cell of a point as a member's score. */
     static long encode(double longitude, double latitude) {
         return encode(longitude, latitude, LATITUDE_MAX, STEPS);
     }
@@ -48,24 +50,24 @@ final class Geohash {
         return Long.expand(row, ROWS) | Long.expand(column, COLUMNS);
     }
 
-    /** Longitude of the middle of a member's cell. */
+    /** The longitude of the center of a member's cell. */
     static double longitude(long hash) {
         return Cell.middle(Long.compress(hash, COLUMNS), STEPS, LONGITUDE_MAX);
     }
 
-    /** Latitude of the middle of a member's cell. */
+    /** The latitude of the center of a member's cell. */
     static double latitude(long hash) {
         return Cell.middle(Long.compress(hash, ROWS), STEPS, LATITUDE_MAX);
     }
 
-    /** The usual text of a member's place, eleven characters. */
+    /** Returns the standard 11-character geohash string of a member's position. */
     static String text(long score) {
         long hash = encode(longitude(score), latitude(score), WORLD_LATITUDE_MAX, STEPS);
         StringBuilder text = new StringBuilder(TEXT_LENGTH);
         for (int i = 1; i < TEXT_LENGTH; i++) {
             text.append(BASE32.charAt((int) (hash >>> (2 * STEPS - 5 * i)) & 0x1f));
         }
-        // 52 bits are ten characters and two bits; Redis leaves those out.
+        // 52 bits make ten characters; Redis drops the remaining two bits.
         return text.append(BASE32.charAt(0)).toString();
     }
 
@@ -94,7 +96,7 @@ final class Geohash {
             return new Cell(Long.compress(hash, ROWS), Long.compress(hash, COLUMNS), steps);
         }
 
-        /** The cell so many rows up and columns to the right; behind the last comes the first. */
+        /** Returns the cell that is the given number of rows north and columns east, wrapping around at the edges. */
         Cell neighbour(int up, int right) {
             long mask = (1L << steps) - 1;
             return new Cell(row + up & mask, column + right & mask, steps);
@@ -116,12 +118,12 @@ final class Geohash {
             return edge(column + 1, steps, LONGITUDE_MAX);
         }
 
-        /** The lowest score of a member in it. */
+        /** The lowest score in the cell. */
         double firstScore() {
             return hash() << 2 * (STEPS - steps);
         }
 
-        /** The first score behind it. */
+        /** The lowest score after the cell. */
         double endScore() {
             return hash() + 1 << 2 * (STEPS - steps);
         }
@@ -143,11 +145,11 @@ final class Geohash {
     /**
      * An area around a point.
      *
-     * @param width in {@code unit}; of a circle its radius, and so is {@code height}
+     * @param width in {@code unit}; for a circle, both this and {@code height} are the radius
      * @param unit in meters
      */
     record Area(double longitude, double latitude, boolean isBox, double width, double height, double unit) {
-        /** Distance in meters of a point from the middle, or NaN if it is outside. */
+        /** Returns the distance of a point from the center in meters, or NaN if it is outside the area. */
         double distanceInside(double pointLongitude, double pointLatitude) {
             if (isBox) {
                 boolean inside = latitudeDistance(pointLatitude, latitude) <= height * unit / 2
@@ -163,7 +165,7 @@ final class Geohash {
             double halfWidth = unit * (isBox ? width / 2 : width);
             double halfHeight = unit * (isBox ? height / 2 : height);
             double up = halfHeight / EARTH_RADIUS_METERS / RADIANS;
-            // Meridians come together towards the pole: the half of the area that is nearer to it spans more degrees.
+            // Meridians converge towards the pole, so the half of the area nearer to it spans more degrees.
             double wideLatitude = latitude < 0 ? latitude - up : latitude + up;
             double aside = halfWidth / EARTH_RADIUS_METERS / StrictMath.cos(wideLatitude * RADIANS) / RADIANS;
             double south = latitude - up;
@@ -207,7 +209,9 @@ final class Geohash {
             return Arrays.copyOf(cells, count);
         }
 
-        /** A cell like the one before is left out; of the first two, as in Redis, the second stays. */
+        /**
+         * Skips a cell that equals the previous one. As in Redis, the second cell is kept even if it equals the first.
+         */
         private static int add(Cell[] cells, int count, boolean wanted, Cell cell) {
             if (!wanted || (count > 1 && cell.equals(cells[count - 1]))) {
                 return count;
@@ -216,7 +220,9 @@ final class Geohash {
             return count + 1;
         }
 
-        /** The most halvings whose cells are at least as wide as the radius, fewer towards the poles. */
+        /**
+         * Returns the largest number of halvings whose cells are at least as wide as the radius; fewer near the poles.
+         */
         private static int steps(double radiusMeters, double latitude) {
             if (radiusMeters == 0) {
                 return STEPS;

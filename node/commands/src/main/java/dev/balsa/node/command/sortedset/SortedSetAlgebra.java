@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One operation on several sorted sets or sets, whose members count as having score 1. Sums of doubles depend on their
- * order: unions and intersections begin with the smallest set, as in Redis. One object serves one call.
+ * One operation on several sorted sets or sets; the members of a set have score 1. Floating-point sums depend on their
+ * order, so unions and intersections start with the smallest set, as in Redis. One instance serves one call.
  */
 final class SortedSetAlgebra {
     private final Call call;
@@ -30,7 +30,7 @@ final class SortedSetAlgebra {
         DIFF
     }
 
-    /** What becomes of the scores of a member that is in several sets. */
+    /** The function that combines the scores of a member that is in several sets. */
     enum Aggregate {
         SUM,
         MIN,
@@ -47,7 +47,7 @@ final class SortedSetAlgebra {
         }
     }
 
-    /** A set that takes part. */
+    /** An input set. */
     private static final class Input {
         final int ref;
         final boolean isSet;
@@ -67,7 +67,7 @@ final class SortedSetAlgebra {
         db = call.db();
     }
 
-    /** Adds the set that argument {@code i} names; false after replying that it is none. */
+    /** Adds the set in argument {@code i}. Returns false after replying with an error if the key has another type. */
     boolean adds(int i) {
         int ref = call.find(i);
         boolean isSet = ref != MISSING && db.type(ref) == ValueType.SET;
@@ -82,7 +82,7 @@ final class SortedSetAlgebra {
         return inputs.size();
     }
 
-    /** Whether it has weights and a way to aggregate. */
+    /** Returns whether the operation accepts WEIGHTS and AGGREGATE. */
     boolean weighs() {
         return operation != Operation.DIFF;
     }
@@ -91,7 +91,7 @@ final class SortedSetAlgebra {
         inputs.get(set).weight = weight;
     }
 
-    /** Whether argument {@code i} is a way to aggregate, which then applies. */
+    /** Selects the aggregate function named by argument {@code i}; returns false if there is none. */
     boolean aggregates(int i) {
         for (Aggregate way : Aggregate.values()) {
             if (call.args().is(i, way.name()) && (way != Aggregate.COUNT || call.isLevel3())) {
@@ -115,7 +115,7 @@ final class SortedSetAlgebra {
 
     // -- the operations -------------------------------------------------------------------------------------------
 
-    /** The members of the result, each once, in no order. */
+    /** Returns the distinct members of the result, unordered. */
     ScoredMembers run() {
         if (operation != Operation.DIFF) {
             inputs.sort((a, b) -> Long.compare(a.size, b.size)); // stable
@@ -163,7 +163,7 @@ final class SortedSetAlgebra {
         return left;
     }
 
-    /** Those members that a set has, with the scores of both, or those that it has not. */
+    /** Keeps the members that the input contains, with aggregated scores, or those that it does not contain. */
     private ScoredMembers kept(ScoredMembers members, Input input, boolean there) {
         ScoredMembers kept = new ScoredMembers();
         SortedSets sorted = input.isSet ? call.sortedSets() : open(input.ref);
@@ -216,7 +216,7 @@ final class SortedSetAlgebra {
         return sets;
     }
 
-    /** Infinity times zero, and the sum of both infinities, are no numbers: Redis takes them as 0. */
+    /** Infinity times zero and the sum of opposite infinities are NaN, which Redis treats as 0. */
     private static double orZero(double score) {
         return Double.isNaN(score) ? 0 : score;
     }

@@ -29,31 +29,33 @@ public final class SortedSetAlgebraCommands {
             read("zunion", -3, call -> reply(call, Operation.UNION), MOVABLEKEYS).of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... " + WEIGHTED + " [WITHSCORES]")
-                    .doc("6.2.0", UNION_COST, "Replies with the members of any of several sorted sets."),
+                    .doc("6.2.0", UNION_COST, "Returns the union of sorted sets."),
             read("zinter", -3, call -> reply(call, Operation.INTER), MOVABLEKEYS).of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... " + WEIGHTED + " [WITHSCORES]")
-                    .doc("6.2.0", INTER_COST, "Replies with the members that several sorted sets have in common."),
+                    .doc("6.2.0", INTER_COST, "Returns the intersection of sorted sets."),
             read("zdiff", -3, call -> reply(call, Operation.DIFF), MOVABLEKEYS).of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... [WITHSCORES]")
-                    .doc("6.2.0", DIFF_COST, "Replies with the members of a sorted set that others do not have."),
+                    .doc("6.2.0", DIFF_COST,
+                            "Returns the members of the first sorted set that are in none of the others."),
             write("zunionstore", -4, call -> store(call, Operation.UNION), DENYOOM, MOVABLEKEYS).of("sorted-set")
                     .eventOrDel("zunionstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1... " + WEIGHTED)
-                    .doc("2.0.0", UNION_COST, "Stores the members of any of several sorted sets in a key."),
+                    .doc("2.0.0", UNION_COST, "Stores the union of sorted sets in a key."),
             write("zinterstore", -4, call -> store(call, Operation.INTER), DENYOOM, MOVABLEKEYS).of("sorted-set")
                     .eventOrDel("zinterstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1... " + WEIGHTED)
-                    .doc("2.0.0", INTER_COST, "Stores the members that several sorted sets have in common in a key."),
+                    .doc("2.0.0", INTER_COST, "Stores the intersection of sorted sets in a key."),
             write("zdiffstore", -4, call -> store(call, Operation.DIFF), DENYOOM, MOVABLEKEYS).of("sorted-set")
                     .eventOrDel("zdiffstore").key("OW UPDATE", 1).countedKeys("RO ACCESS", 2)
                     .syntax("destination:key numkeys:integer key@1...")
-                    .doc("6.2.0", DIFF_COST, "Stores the members of a sorted set that others do not have in a key."),
+                    .doc("6.2.0", DIFF_COST,
+                            "Stores the difference between the first sorted set and the others in a key."),
             read("zintercard", -3, SortedSetAlgebraCommands::zintercard, MOVABLEKEYS).of("sorted-set")
                     .countedKeys("RO ACCESS", 1)
                     .syntax("numkeys:integer key... [LIMIT limit:integer]")
-                    .doc("7.0.0", INTER_COST, "Counts the members that several sorted sets have in common."));
+                    .doc("7.0.0", INTER_COST, "Returns the number of members in the intersection of sorted sets."));
 
     private static final String NO_WEIGHT = "ERR weight value is not a float";
     private static final String NEGATIVE_LIMIT = "ERR LIMIT can't be negative";
@@ -83,7 +85,7 @@ public final class SortedSetAlgebraCommands {
         call.reply().integer(limit == 0 ? count : Math.min(count, limit));
     }
 
-    // ZUNION or ZINTER numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE SUM | MIN | MAX] [WITHSCORES]
+    // ZUNION or ZINTER numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE SUM | MIN | MAX] [WITHSCORES], or
     // ZDIFF numkeys key [key ...] [WITHSCORES]
     private static void reply(Call call, Operation operation) {
         SortedSetAlgebra algebra = new SortedSetAlgebra(call, operation);
@@ -124,7 +126,10 @@ public final class SortedSetAlgebraCommands {
         call.reply().integer(result.count());
     }
 
-    /** Reads the keys whose number stands at {@code numkeysAt}; answers where the options begin, or -1 = refused. */
+    /**
+     * Parses the keys whose count is argument {@code numkeysAt}. Returns the index of the first option, or -1 after an
+     * error reply.
+     */
     private static int readsKeys(Call call, SortedSetAlgebra algebra, int numkeysAt) {
         if (!call.readsInteger(numkeysAt)) {
             return -1;

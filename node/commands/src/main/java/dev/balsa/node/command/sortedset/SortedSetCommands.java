@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on single members of sorted sets, and what all families of sorted sets share. Ranges, pops, operations on
- * several sets and geo have files of their own.
+ * Commands on individual members of sorted sets, and helpers shared by all sorted set commands. Ranges, pops,
+ * operations on several sets and geospatial commands have their own classes.
  */
 public final class SortedSetCommands {
     public static final List<Command> TABLE = table(
@@ -32,34 +32,36 @@ public final class SortedSetCommands {
                     .events(SortedSetCommands::announceAdded).key("RW UPDATE", 1)
                     .syntax("key [condition=(NX | XX)^3.0.2] [comparison=(GT | LT)^6.2.0] [change=CH^3.0.2] "
                             + "[increment=INCR^3.0.2] score_member=(score:double member)...")
-                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given ones",
-                            "Adds members with scores to a sorted set, or changes the scores of those it has."),
+                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                            "Adds members to a sorted set, or updates their scores. Creates the key if it does not"
+                                    + " exist."),
             write("zincrby", 4, SortedSetCommands::zincrby, DENYOOM, FAST).of("sorted-set").event("zincr")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key increment:integer member")
                     .doc("1.2.0", "O(log(N)), N = members",
-                            "Adds to the score of a member; a missing one counts as 0."),
+                            "Increments the score of a member of a sorted set. A missing member counts as 0."),
             write("zrem", -3, SortedSetCommands::zrem, FAST).of("sorted-set").event("zrem").key("RW DELETE", 1)
                     .syntax("key member...")
-                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given ones",
-                            "Removes members from a sorted set."),
+                    .doc("1.2.0", "O(M*log(N)), N = members of the set, M = given members",
+                            "Removes members from a sorted set. Deletes the key if no members remain."),
             read("zcard", 2, SortedSetCommands::zcard, FAST).of("sorted-set").key("RO", 1)
                     .syntax("key")
-                    .doc("1.2.0", "O(1)", "Replies with the number of members of a sorted set."),
+                    .doc("1.2.0", "O(1)", "Returns the number of members in a sorted set."),
             read("zscore", 3, SortedSetCommands::zscore, FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key member")
-                    .doc("1.2.0", "O(1)", "Replies with the score of a member."),
+                    .doc("1.2.0", "O(1)", "Returns the score of a member of a sorted set."),
             read("zmscore", -3, SortedSetCommands::zmscore, FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key member...")
-                    .doc("6.2.0", "O(M), M = given members", "Replies with the scores of several members."),
+                    .doc("6.2.0", "O(M), M = given members",
+                            "Returns the scores of one or more members of a sorted set."),
             read("zrank", -3, call -> rank(call, "zrank", false), FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key member [WITHSCORE^7.2.0]")
                     .doc("2.0.0", "O(log(N)), N = members",
-                            "Replies with the place of a member, counted from the lowest score."),
+                            "Returns the rank of a member of a sorted set in ascending score order."),
             read("zrevrank", -3, call -> rank(call, "zrevrank", true), FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key member [WITHSCORE^7.2.0]")
                     .doc("2.0.0", "O(log(N)), N = members",
-                            "Replies with the place of a member, counted from the highest score."));
+                            "Returns the rank of a member of a sorted set in descending score order."));
 
     // Options of ZADD.
     static final int NX = 1;
@@ -95,7 +97,7 @@ public final class SortedSetCommands {
         }
     }
 
-    /** Where the options behind the key end, of which {@code allowed} are known. */
+    /** Returns the index after the options that follow the key. {@code allowed} is the mask of recognized options. */
     static int optionsEnd(Args args, int allowed) {
         int at = 2;
         while (at < args.count() && (option(args, at) & allowed) != 0) {
@@ -143,9 +145,9 @@ public final class SortedSetCommands {
     }
 
     /**
-     * Adds members to key 1 and replies as ZADD does.
+     * Adds members to the key in argument 1 and replies as ZADD does.
      *
-     * @param memberAt the argument that is the first member; the others follow every {@code step} arguments
+     * @param memberAt the index of the first member; the others follow every {@code step} arguments
      */
     static void add(Call call, int options, double[] scores, int memberAt, int step) {
         Args args = call.args();
@@ -291,9 +293,9 @@ public final class SortedSetCommands {
         }
     }
 
-    // -- what all families share ----------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /** Opens the sorted set that argument {@code i} names, to read; null after replying that it is none. */
+    /** Opens the sorted set in argument {@code i} for reading. Returns null after replying WRONGTYPE. */
     static @Nullable SortedSets open(Call call, int i) {
         int ref = call.find(i);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
@@ -304,7 +306,7 @@ public final class SortedSetCommands {
         return sets;
     }
 
-    /** As {@link #open}, to change it. */
+    /** Like {@link #open}, for writing. */
     static @Nullable SortedSets openForWrite(Call call, int i) {
         int ref = call.find(i);
         if (ref != MISSING && call.replyIfWrongType(ref, ValueType.ZSET)) {
@@ -316,7 +318,7 @@ public final class SortedSetCommands {
         return sets;
     }
 
-    /** Replies the member at which a set stands. */
+    /** Replies with the member at the set's current position. */
     static void replyMember(Call call, SortedSets sets) {
         if (sets.isNumber()) {
             call.reply().bulk(sets.number());
@@ -325,7 +327,7 @@ public final class SortedSetCommands {
         }
     }
 
-    /** Replies {@code count} members from {@code rank} on, as an array that RESP3 nests when scores are wanted. */
+    /** Replies with {@code count} members starting at {@code rank}. In RESP3, members with scores are nested pairs. */
     static void replyMembers(Call call, SortedSets sets, int rank, int count, boolean reverse, boolean withScores) {
         boolean nested = withScores && call.reply().protocol() > 2;
         call.reply().array(withScores && !nested ? 2L * count : count);
@@ -337,7 +339,7 @@ public final class SortedSetCommands {
         }
     }
 
-    /** Replies members without the array around them. */
+    /** Writes members without the enclosing array. */
     static void replyItems(
             Call call, SortedSets sets, int rank, int count, boolean reverse, boolean withScores, boolean nested) {
         for (int i = 0; i < count; i++) {

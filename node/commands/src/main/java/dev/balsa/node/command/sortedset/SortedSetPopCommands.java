@@ -22,43 +22,46 @@ import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Commands that take members from an end of sorted sets. */
+/** Commands that pop members from either end of a sorted set. */
 public final class SortedSetPopCommands {
-    private static final String POP_COST = "O(M*log(N)), N = members of the set, M = members taken";
-    private static final String MANY_COST = "O(K+M*log(N)), K = keys, N = members of the set, M = members taken";
+    private static final String POP_COST = "O(M*log(N)), N = members of the set, M = members removed";
+    private static final String MANY_COST = "O(K+M*log(N)), K = keys, N = members of the set, M = members removed";
 
     public static final List<Command> TABLE = table(
             write("zpopmin", -2, call -> pop(call, false), FAST).of("sorted-set").event("zpopmin")
                     .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer]")
-                    .doc("5.0.0", POP_COST, "Takes the members with the lowest scores."),
+                    .doc("5.0.0", POP_COST, "Removes and returns the members with the lowest scores in a sorted set."),
             write("zpopmax", -2, call -> pop(call, true), FAST).of("sorted-set").event("zpopmax")
                     .key("RW ACCESS DELETE", 1)
                     .syntax("key [count:integer]")
-                    .doc("5.0.0", POP_COST, "Takes the members with the highest scores."),
+                    .doc("5.0.0", POP_COST, "Removes and returns the members with the highest scores in a sorted set."),
             write("zmpop", -4, call -> popMany(call, 1, false), MOVABLEKEYS).of("sorted-set")
                     .events(popped -> announcePopped(popped, 1))
                     .countedKeys("RW ACCESS DELETE", 1)
                     .syntax("numkeys:integer key... where=(MIN | MAX) [COUNT count:integer]")
-                    .doc("7.0.0", MANY_COST, "Takes members from the first of several sorted sets that has any."),
+                    .doc("7.0.0", MANY_COST, "Removes and returns members from the first non-empty sorted set."),
             write("bzpopmin", -3, call -> popFirst(call, false), BLOCKING, FAST).of("sorted-set")
                     .event("zpopmin").export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
                     .doc("5.0.0", "O(log(N)), N = members",
-                            "Takes the member with the lowest score of the first set that has any, or waits for one."),
+                            "Pops the lowest-scoring member of the first non-empty sorted set. Blocks if all are"
+                                    + " empty."),
             write("bzpopmax", -3, call -> popFirst(call, true), BLOCKING, FAST).of("sorted-set")
                     .event("zpopmax").export(Export.WITHOUT_WAITING)
                     .keys("RW ACCESS DELETE", 1, -2, 1)
                     .syntax("key... timeout:double")
                     .doc("5.0.0", "O(log(N)), N = members",
-                            "Takes the member with the highest score of the first set that has any, or waits for one."),
+                            "Pops the highest-scoring member of the first non-empty sorted set. Blocks if all are"
+                                    + " empty."),
             write("bzmpop", -5, call -> popMany(call, 2, true), BLOCKING, MOVABLEKEYS).of("sorted-set")
                     .events(popped -> announcePopped(popped, 2)).export(Export.WITHOUT_WAITING)
                     .countedKeys("RW ACCESS DELETE", 2)
                     .syntax("timeout:double numkeys:integer key... where=(MIN | MAX) [COUNT count:integer]")
                     .doc("7.0.0", MANY_COST,
-                            "Takes members from the first of several sorted sets that has any, or waits for one."));
+                            "Removes and returns members from the first non-empty sorted set. Blocks if all are"
+                                    + " empty."));
 
     private SortedSetPopCommands() {}
 
@@ -84,7 +87,7 @@ public final class SortedSetPopCommands {
         take(call, sets, count, max, nested);
     }
 
-    /** Replies members from an end and removes them. */
+    /** Replies with members from one end and removes them. */
     private static void take(Call call, SortedSets sets, int count, boolean max, boolean nested) {
         int end = max ? sets.size() - 1 : 0;
         SortedSetCommands.replyItems(call, sets, end, count, max, true, nested);
@@ -110,7 +113,10 @@ public final class SortedSetPopCommands {
         }
     }
 
-    /** The first key of arguments {@code [from, to)} that exists; 0 = none, -1 = one of another type was refused. */
+    /**
+     * Returns the index of the first existing key in arguments {@code [from, to)}, 0 if none exists, or -1 after
+     * replying WRONGTYPE.
+     */
     private static int firstThere(Call call, int from, int to) {
         for (int i = from; i < to; i++) {
             int ref = call.find(i);

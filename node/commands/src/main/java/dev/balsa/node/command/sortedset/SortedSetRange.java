@@ -9,8 +9,8 @@ import dev.balsa.node.engine.value.Score;
 import dev.balsa.proto.resp.Args;
 
 /**
- * A range as the arguments of ZRANGE and its relatives say it, and what it selects: {@link #count} members from rank
- * {@link #start} on, downwards if it is reverse. One object serves one call.
+ * A range given by the arguments of ZRANGE and related commands, and its selection: {@link #count} members starting at
+ * rank {@link #start}, descending if the range is reversed. One instance serves one call.
  */
 final class SortedSetRange {
     private static final String LIMIT_BY_RANK =
@@ -38,20 +38,20 @@ final class SortedSetRange {
     private int start;
     private int count;
 
-    /** What the ends of the range are. */
+    /** The type of the range's bounds. */
     enum By {
         RANK,
         SCORE,
         LEX,
-        /** The command has an option for it; without it ranks. */
+        /** Selected by an option of the command; the default is by rank. */
         OPTION
     }
 
-    /** Which member comes first. */
+    /** The order of the result. */
     enum Direction {
         FORWARD,
         REVERSE,
-        /** The command has an option for it; without it forward. */
+        /** Selected by an option of the command; the default is forward. */
         OPTION
     }
 
@@ -84,7 +84,9 @@ final class SortedSetRange {
 
     // -- arguments ------------------------------------------------------------------------------------------------
 
-    /** Reads the ends at argument {@code at} and the options behind them; false after replying an error. */
+    /**
+     * Parses the bounds at argument {@code at} and the options after them. Returns false after replying with an error.
+     */
     boolean reads(int at, boolean mayHaveScores) {
         if (!readsOptions(at + 2, mayHaveScores)) {
             return false;
@@ -132,7 +134,7 @@ final class SortedSetRange {
         return true;
     }
 
-    /** Reads the ends; false after replying an error. */
+    /** Parses the bounds. Returns false after replying with an error. */
     boolean readsEnds(int minAt, int maxAt) {
         return switch (by) {
             case SCORE -> readsScores(minAt, maxAt);
@@ -188,7 +190,7 @@ final class SortedSetRange {
 
     // -- selection ------------------------------------------------------------------------------------------------
 
-    /** Finds what the range selects in a set. */
+    /** Computes the members that the range selects in a set. */
     void select(SortedSets sets) {
         int size = sets.size();
         if (by == By.RANK || by == By.OPTION) {
@@ -201,7 +203,7 @@ final class SortedSetRange {
         int all = by == By.SCORE
                 ? sets.selectScores(min, minExclusive, max, maxExclusive)
                 : sets.selectNames(names, isReverse());
-        // A negative offset is never reached in Redis, so nothing follows it; a negative limit is none.
+        // As in Redis, a negative offset selects nothing, and a negative limit means no limit.
         long left = offset < 0 ? 0 : Math.max(0, all - offset);
         count = (int) (limit < 0 ? left : Math.min(left, limit));
         int skipped = (int) Math.min(Math.max(offset, 0), all);

@@ -17,22 +17,24 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Commands on ranges of sorted sets, by rank, by score and by name. */
+/** Commands on ranges of sorted sets, by rank, by score and in lexicographical order. */
 public final class SortedSetRangeCommands {
-    private static final String READ_COST = "O(log(N)+M), N = members of the set, M = members replied";
+    private static final String READ_COST = "O(log(N)+M), N = members of the set, M = members returned";
     private static final String REMOVE_COST = "O(log(N)+M*log(N)), N = members of the set, M = members removed";
 
     public static final List<Command> TABLE = table(
             read("zcount", 4, call -> count(call, By.SCORE), FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key min:double max:double")
-                    .doc("2.0.0", "O(log(N)), N = members", "Counts the members with scores in a range."),
+                    .doc("2.0.0", "O(log(N)), N = members", "Returns the number of members in a range of scores."),
             read("zlexcount", 4, call -> count(call, By.LEX), FAST).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key min max")
-                    .doc("2.8.9", "O(log(N)), N = members", "Counts the members with names in a range."),
+                    .doc("2.8.9", "O(log(N)), N = members",
+                            "Returns the number of members in a lexicographical range."),
             read("zrange", -4, call -> reply(call, By.OPTION, Direction.OPTION)).of("sorted-set").key("RO ACCESS", 1)
                     .syntax("key start stop [sortby=(BYSCORE | BYLEX)^6.2.0] [REV^6.2.0] [LIMIT "
                             + "offset_count=(offset:integer count:integer)^6.2.0] [WITHSCORES]")
-                    .doc("1.2.0", READ_COST, "Replies with the members in a range of ranks, scores or names."),
+                    .doc("1.2.0", READ_COST,
+                            "Returns a range of members by rank, by score or in lexicographical order."),
             write("zrangestore", -5, SortedSetRangeCommands::zrangestore, DENYOOM).of("sorted-set")
                     .eventOrDel("zrangestore")
                     .key("OW UPDATE", 1).key("RO ACCESS", 2)
@@ -43,28 +45,28 @@ public final class SortedSetRangeCommands {
             read("zrevrange", -4, call -> reply(call, By.RANK, Direction.REVERSE)).of("sorted-set").key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV argument")
                     .syntax("key start:integer stop:integer [WITHSCORES]")
-                    .doc("1.2.0", READ_COST, "Replies with the members in a range of ranks, highest score first."),
+                    .doc("1.2.0", READ_COST, "Returns the members in a range of ranks, in reverse order."),
             read("zrangebyscore", -4, call -> reply(call, By.SCORE, Direction.FORWARD)).of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the BYSCORE argument")
                     .syntax("key min:double max:double [WITHSCORES^2.0.0] [LIMIT offset_count=(offset:integer "
                             + "count:integer)]")
-                    .doc("1.0.5", READ_COST, "Replies with the members in a range of scores."),
+                    .doc("1.0.5", READ_COST, "Returns the members in a range of scores."),
             read("zrevrangebyscore", -4, call -> reply(call, By.SCORE, Direction.REVERSE)).of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV and BYSCORE arguments")
                     .syntax("key max:double min:double [WITHSCORES] [LIMIT offset_count=(offset:integer "
                             + "count:integer)]")
-                    .doc("2.2.0", READ_COST, "Replies with the members in a range of scores, highest first."),
+                    .doc("2.2.0", READ_COST, "Returns the members in a range of scores, in reverse order."),
             read("zrangebylex", -4, call -> reply(call, By.LEX, Direction.FORWARD)).of("sorted-set").key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the BYLEX argument")
                     .syntax("key min max [LIMIT offset_count=(offset:integer count:integer)]")
-                    .doc("2.8.9", READ_COST, "Replies with the members in a range of names."),
+                    .doc("2.8.9", READ_COST, "Returns the members in a lexicographical range."),
             read("zrevrangebylex", -4, call -> reply(call, By.LEX, Direction.REVERSE)).of("sorted-set")
                     .key("RO ACCESS", 1)
                     .replaced("6.2.0", "ZRANGE with the REV and BYLEX arguments")
                     .syntax("key max min [LIMIT offset_count=(offset:integer count:integer)]")
-                    .doc("2.8.9", READ_COST, "Replies with the members in a range of names, the last first."),
+                    .doc("2.8.9", READ_COST, "Returns the members in a lexicographical range, in reverse order."),
             write("zremrangebyrank", 4, call -> remove(call, By.RANK)).of("sorted-set")
                     .event("zremrangebyrank")
                     .key("RW DELETE", 1)
@@ -78,7 +80,7 @@ public final class SortedSetRangeCommands {
             write("zremrangebylex", 4, call -> remove(call, By.LEX)).of("sorted-set")
                     .event("zremrangebylex").key("RW DELETE", 1)
                     .syntax("key min max")
-                    .doc("2.8.9", REMOVE_COST, "Removes the members in a range of names."));
+                    .doc("2.8.9", REMOVE_COST, "Removes the members in a lexicographical range."));
 
     private SortedSetRangeCommands() {}
 
@@ -92,9 +94,8 @@ public final class SortedSetRangeCommands {
         }
     }
 
-    // ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]
-    // ZREVRANGE key start stop [WITHSCORES]
-    // ZRANGEBYSCORE key min max, or ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count]
+    // ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]; ZREVRANGE key start stop
+    // [WITHSCORES]; ZRANGEBYSCORE key min max, or ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count];
     // ZRANGEBYLEX key min max, or ZREVRANGEBYLEX key max min [LIMIT offset count]
     private static void reply(Call call, By by, Direction direction) {
         SortedSetRange range = new SortedSetRange(call, by, direction);

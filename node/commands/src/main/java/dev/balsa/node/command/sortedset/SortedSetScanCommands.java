@@ -15,19 +15,19 @@ import dev.balsa.proto.resp.RedisDouble;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
-/** Commands that pick members of a sorted set at random, or go through all of them in steps. */
+/** Commands that return random members of a sorted set or iterate over all of them. */
 public final class SortedSetScanCommands {
     public static final List<Command> TABLE = table(
             read("zrandmember", -2, SortedSetScanCommands::zrandmember).of("sorted-set").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key [options=(count:integer [WITHSCORES])]")
-                    .doc("6.2.0", "O(M*log(N)), N = members of the set, M = members replied",
-                            "Replies with members picked at random."),
+                    .doc("6.2.0", "O(M*log(N)), N = members of the set, M = members returned",
+                            "Returns one or more random members of a sorted set."),
             read("zscan", -3, SortedSetScanCommands::zscan).of("sorted-set").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key cursor:integer [MATCH pattern] [COUNT count:integer] [NOSCORES^8.0.0]")
-                    .doc("2.8.0", "O(1) for each call, O(N) for all members",
-                            "Goes through the members of a sorted set in small steps."));
+                    .doc("2.8.0", "O(1) per call, O(N) for all members",
+                            "Iterates over the members and scores of a sorted set."));
 
     private static final String OUT_OF_RANGE = "ERR value is out of range";
 

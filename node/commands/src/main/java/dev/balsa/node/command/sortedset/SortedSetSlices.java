@@ -13,7 +13,7 @@ final class SortedSetSlices implements SlicedReply.Slices {
     private final boolean withScores;
     private int left;
 
-    /** @param count how many members from the one of this rank on, at least 1 */
+    /** @param count the number of members starting at {@code rank}; at least 1 */
     SortedSetSlices(LargeSortedSet set, int rank, int count, boolean reverse, boolean withScores) {
         this.set = set;
         this.reverse = reverse;

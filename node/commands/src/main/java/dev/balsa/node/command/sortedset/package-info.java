@@ -1,4 +1,4 @@
-/** Sorted sets, and places on the earth, which are kept in them. */
+/** Sorted set commands, and the geospatial commands that are built on sorted sets. */
 @NullMarked
 package dev.balsa.node.command.sortedset;
 

@@ -29,7 +29,8 @@ public final class IdempotencyCommands {
     public static final List<Command> TABLE = table(
             write("xcfgset", -2, IdempotencyCommands::xcfgset, FAST).of("stream").requires(Feature.LEVEL_3).silent().key("RW UPDATE", 1)
                     .syntax("key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]")
-                    .doc("8.6.0", "O(1)", "Sets how long and how many idempotent IDs a stream remembers."),
+                    .doc("8.6.0", "O(1)",
+                            "Sets the retention time and the maximum number of a stream's idempotent IDs."),
             write("xidmprecord", 5, IdempotencyCommands::xidmprecord, DENYOOM, FAST).of("stream").requires(Feature.LEVEL_3).silent()
                     .key("RW UPDATE", 1).internal().syntax("key pid iid stream-id")
                     .doc("8.6.2", "O(1)", "Records the idempotent ID of an existing entry."));
@@ -129,8 +130,8 @@ public final class IdempotencyCommands {
     }
 
     /**
-     * Replies the original entry if XADD repeats an idempotent ID. In a replay the other server has decided: Redis
-     * replicates a new entry with its ID, and a duplicate with {@code *}.
+     * Replies with the original entry's ID if XADD repeats an idempotent ID. In a replay, the source's decision
+     * applies: Redis replicates a new entry with its ID, and a duplicate with {@code *}.
      */
     static boolean repliesDuplicate(Call call, int ref, StreamArguments.Addition options) {
         IdempotentProducers producers = Streams.at(call.db(), ref).producers();

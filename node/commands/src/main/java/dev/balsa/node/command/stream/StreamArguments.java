@@ -9,15 +9,15 @@ import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what stream commands are given: ids, ends of ranges, trimming. Pure functions. */
+/** Parses the arguments of stream commands: IDs, range bounds and trimming options. Pure functions. */
 final class StreamArguments {
     private static final int ID_LENGTH_MAX = 127;
 
     private StreamArguments() {}
 
-    // -- ids ----------------------------------------------------------------------------------------------------
+    // -- IDs ----------------------------------------------------------------------------------------------------
 
-    /** Argument {@code i} as {@code ms} or {@code ms-seq}, or null after replying the error. */
+    /** Parses argument {@code i} as {@code ms} or {@code ms-seq}. Returns null after replying with an error. */
     static @Nullable StreamId id(Call call, int i) {
         StreamId id = strictId(call.args(), i);
         if (id == null) {
@@ -26,12 +26,12 @@ final class StreamArguments {
         return id;
     }
 
-    /** As {@link #id}, or null without a reply. */
+    /** Like {@link #id}, but returns null without replying. */
     static @Nullable StreamId strictId(Args args, int i) {
         return parse(args.array(), args.offset(i), args.length(i), 0);
     }
 
-    /** As {@link #id}; {@code -} and {@code +} are the lowest and the highest. */
+    /** Like {@link #id}; {@code -} and {@code +} denote the lowest and the highest ID. */
     static @Nullable StreamId idOrEnd(Call call, int i) {
         StreamId end = end(call.args(), i);
         return end == null ? id(call, i) : end;
@@ -45,12 +45,12 @@ final class StreamArguments {
         return sign == '-' ? StreamId.ZERO : sign == '+' ? StreamId.MAX : null;
     }
 
-    /** The lowest id of a range, which may be given as {@code -} or {@code (exclusive}; null after an error. */
+    /** Parses the lower bound of a range, which may be {@code -} or {@code (exclusive}; null after an error. */
     static @Nullable StreamId from(Call call, int i) {
         return edge(call, i, 0, StreamError.INTERVAL_START);
     }
 
-    /** The highest id of a range, which may be given as {@code +} or {@code (exclusive}; null after an error. */
+    /** Parses the upper bound of a range, which may be {@code +} or {@code (exclusive}; null after an error. */
     static @Nullable StreamId to(Call call, int i) {
         return edge(call, i, -1, StreamError.INTERVAL_END);
     }
@@ -107,8 +107,8 @@ final class StreamArguments {
     }
 
     /**
-     * Whether the text is an unsigned number as C's strtoull reads it: blanks and a sign may precede it, a minus turns
-     * it over; but a plain negative number is none.
+     * Returns whether the text is an unsigned number as C's strtoull parses it: whitespace and a sign may precede it,
+     * and a minus negates it. A canonical negative number is rejected.
      */
     private static boolean isUnsigned(byte[] text, int from, int to) {
         if (Decimal.isCanonical(text, from, to - from)) {
@@ -149,19 +149,19 @@ final class StreamArguments {
     // -- XADD and XTRIM -----------------------------------------------------------------------------------------
 
     /**
-     * What XADD and XTRIM say before the fields.
+     * The options of XADD and XTRIM that precede the fields.
      *
-     * @param trim null: not at all
-     * @param idAt XADD: which argument is the id
-     * @param id null: to be made from the time
-     * @param seqGiven false: only the first part of the id is given
-     * @param references null: none of KEEPREF, DELREF and ACKED is given
-     * @param idempotentAt the argument IDMP or IDMPAUTO; 0 if there is none
+     * @param trim null if the stream is not to be trimmed
+     * @param idAt for XADD, the index of the ID
+     * @param id null if it is to be generated from the time
+     * @param seqGiven false if only the first part of the ID is given
+     * @param references null if none of KEEPREF, DELREF and ACKED is given
+     * @param idempotentAt the index of IDMP or IDMPAUTO; 0 if there is none
      */
     record Addition(Stream.@Nullable Trim trim, boolean makesStream, int idAt, @Nullable StreamId id, boolean seqGiven,
             StreamCommands.@Nullable References references, int idempotentAt) {}
 
-    /** Reads the options, or replies an error and answers null. */
+    /** Parses the options, or replies with an error and returns null. */
     static @Nullable Addition addition(Call call, boolean xadd) {
         return new AdditionParser(call, xadd).parse();
     }
@@ -254,7 +254,7 @@ final class StreamArguments {
             return done(i, id, !partial);
         }
 
-        /** Reads MAXLEN or MINID at {@code i}; returns where its number stands, or -1 after an error. */
+        /** Parses MAXLEN or MINID at {@code i}; returns the index of its threshold, or -1 after an error. */
         private int strategy(int i) {
             if (trims) {
                 call.reply().error(StreamError.TWO_STRATEGIES);
@@ -302,7 +302,8 @@ final class StreamArguments {
         private @Nullable Addition done(int idAt, @Nullable StreamId id, boolean seqGiven) {
             boolean written = trims && call.isReplay();
             if (written) {
-                // Redis wrote to the file how much it had trimmed, and left the limit beside it.
+                // Redis logs the threshold that it actually trimmed to, so the LIMIT that remains in the command is
+                // ignored.
                 limitGiven = false;
                 limit = 0;
             }
@@ -315,7 +316,7 @@ final class StreamArguments {
                 return null;
             }
             if (!limitGiven && approximate && !written) {
-                // 100 nodes as a rule, so that one command never takes long; a later one goes on.
+                // The default of 100 nodes bounds the duration of one command; a later command continues the trimming.
                 long entries = 100L * call.keyspace().limits().streamNodeMaxEntries();
                 limit = entries <= 0 ? 10_000 : Math.min(entries, 1_000_000);
             }

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Taking over what other consumers have pending. */
+/** Commands that transfer pending entries between consumers. */
 public final class StreamClaimCommands {
     public static final List<Command> TABLE = table(
             write("xclaim", -6, StreamClaimCommands::xclaim, FAST).of("stream").silent()
@@ -31,22 +31,22 @@ public final class StreamClaimCommands {
                     .syntax("key group consumer min-idle-time id... [IDLE ms:integer] [TIME "
                             + "unix-time-milliseconds:unix-time] [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID "
                             + "id]")
-                    .doc("5.0.0", "O(log N) for each id, N = pending entries",
-                            "Gives pending entries to another consumer."),
+                    .doc("5.0.0", "O(log N) per ID, N = pending entries",
+                            "Transfers the ownership of pending entries to a consumer."),
             write("xnack", -7, StreamRelease::run, FAST).of("stream").requires(Feature.LEVEL_3).silent()
                     .export(Export.WHAT_IS_LEFT).key("RW UPDATE", 1)
                     .syntax("key group mode=(SILENT | FAIL | FATAL) IDS ids=(numids:integer id...) "
                             + "[RETRYCOUNT count:integer] [FORCE]")
-                    .doc("8.8.0", "O(log N) for each id, N = pending entries",
-                            "Releases pending entries, so that any consumer can claim them at once."),
+                    .doc("8.8.0", "O(log N) per ID, N = pending entries",
+                            "Releases pending entries, so that any consumer can claim them immediately."),
             write("xautoclaim", -6, StreamClaimCommands::xautoclaim, FAST).of("stream").silent()
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key group consumer min-idle-time start [COUNT count:integer] [JUSTID]")
                     .doc("6.2.0", "O(N), N = COUNT",
-                            "Gives entries that are pending for long to another consumer, a few at a time."));
+                            "Transfers the ownership of idle pending entries to a consumer, in batches."));
 
-    /** How many pending entries XAUTOCLAIM looks at for each that it may claim. */
+    /** The number of pending entries that XAUTOCLAIM scans for each one that it may claim. */
     private static final int LOOKS_PER_CLAIM = 10;
 
     private static final long AUTOCLAIM_COUNT = 100;
@@ -139,7 +139,7 @@ public final class StreamClaimCommands {
                 return false;
             }
         }
-        // Clients count from clocks of their own: what lies in the future, or before all time, means now.
+        // Clients use their own clocks, so a time that is in the future or negative is treated as now.
         if (claim.deliveredAt < 0 || claim.deliveredAt > now) {
             claim.deliveredAt = now;
         }
@@ -260,7 +260,10 @@ public final class StreamClaimCommands {
         }
     }
 
-    /** Returns the delivery count after one more delivery. The highest count marks a fatal failure, and stays. */
+    /**
+     * Returns the delivery count after one more delivery. The highest count marks a fatal failure and is not
+     * incremented.
+     */
     static long redelivered(Call call, long deliveries) {
         return deliveries == Long.MAX_VALUE && call.isLevel3() ? deliveries : deliveries + 1;
     }

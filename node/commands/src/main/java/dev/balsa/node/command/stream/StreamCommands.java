@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Commands on the entries of streams. The table is the contents page; methods follow in its order. */
+/** Commands on the entries of streams. The methods are in the order of the table. */
 public final class StreamCommands {
     public static final List<Command> TABLE = table(
             write("xadd", -5, StreamCommands::xadd, DENYOOM, FAST).of("stream").event("xadd")
@@ -34,35 +34,35 @@ public final class StreamCommands {
                             + "[operator=(equal== | approximately=~)] threshold [LIMIT count:integer^6.2.0])] "
                             + "id_or_auto=(auto_id=* | id) field_value=(field value)...")
                     .doc("5.0.0", "O(1), and O(N) with trimming, N = entries removed",
-                            "Adds an entry to a stream, creating the key if it is missing."),
+                            "Appends an entry to a stream. Creates the key if it does not exist."),
             read("xlen", 2, StreamCommands::xlen, FAST).of("stream").key("RO", 1)
                     .syntax("key")
-                    .doc("5.0.0", "O(1)", "Replies with the number of entries of a stream."),
+                    .doc("5.0.0", "O(1)", "Returns the number of entries in a stream."),
             read("xrange", -4, StreamCommands::xrange).of("stream").key("RO ACCESS", 1)
                     .syntax("key start end [COUNT count:integer]")
-                    .doc("5.0.0", "O(N), N = entries replied", "Replies with the entries between two ids."),
+                    .doc("5.0.0", "O(N), N = entries returned", "Returns the entries of a stream in a range of IDs."),
             read("xrevrange", -4, StreamCommands::xrevrange).of("stream").key("RO ACCESS", 1)
                     .syntax("key end start [COUNT count:integer]")
-                    .doc("5.0.0", "O(N), N = entries replied",
-                            "Replies with the entries between two ids, the last one first."),
+                    .doc("5.0.0", "O(N), N = entries returned",
+                            "Returns the entries of a stream in a range of IDs, in reverse order."),
             write("xdel", -3, StreamCommands::xdel, FAST).of("stream").event("xdel").key("RW DELETE", 1)
                     .syntax("key id...")
-                    .doc("5.0.0", "O(1) for each id", "Deletes entries of a stream."),
+                    .doc("5.0.0", "O(1) per ID", "Deletes entries from a stream."),
             write("xdelex", -5, StreamCommands::xdelex, FAST).of("stream").event("xdel")
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
                     .syntax("key [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
-                    .doc("8.2.0", "O(1) for each id and group",
-                            "Deletes entries of a stream, and says what becomes of groups that have them pending."),
+                    .doc("8.2.0", "O(1) per ID and group",
+                            "Deletes entries from a stream, with a policy for references from consumer groups."),
             write("xtrim", -4, StreamCommands::xtrim).of("stream").event("xtrim").key("RW DELETE", 1)
                     .tips("nondeterministic_output")
                     .syntax("key trim=(strategy=(MAXLEN | MINID^6.2.0) [operator=(equal== | approximately=~)] "
                             + "threshold [LIMIT count:integer^6.2.0] [condition=(KEEPREF | DELREF | ACKED)^8.2.0])")
-                    .doc("5.0.0", "O(N), N = entries removed", "Removes entries from the beginning of a stream."),
+                    .doc("5.0.0", "O(N), N = entries removed", "Removes the oldest entries of a stream."),
             write("xsetid", -3, StreamCommands::xsetid, DENYOOM, FAST).of("stream").event("xsetid")
                     .key("RW UPDATE", 1)
                     .syntax("key last-id [ENTRIESADDED entries_added:integer^7.0.0] [MAXDELETEDID "
                             + "max_deleted_entry_id^7.0.0]")
-                    .doc("5.0.0", "O(1)", "Sets the last id of a stream, and what it counted."));
+                    .doc("5.0.0", "O(1)", "Sets the last ID and the counters of a stream."));
 
     private StreamCommands() {}
 
@@ -121,7 +121,7 @@ public final class StreamCommands {
         StreamReplies.id(call, id);
     }
 
-    /** The id of an entry to be added, or null if it would not be higher than the last one. */
+    /** Returns the ID of a new entry, or null if it would not be greater than the last ID. */
     private static @Nullable StreamId nextId(Call call, StreamId last, @Nullable StreamId given, boolean seqGiven) {
         if (given == null) {
             return Streams.nextId(last, call.nowMillis());
@@ -298,32 +298,32 @@ public final class StreamCommands {
         call.reply().ok();
     }
 
-    // -- deleting with regard to groups --------------------------------------------------------------------------
+    // -- deletion and consumer groups ----------------------------------------------------------------------------
 
     static final int NO_SUCH_ID = -1;
     static final int DELETED = 1;
     static final int STILL_AWAITED = 2;
 
-    /** What becomes of an entry that groups have pending when it is to be deleted. */
+    /** The policy for deleting an entry that is pending in consumer groups. */
     enum References {
-        /** It is deleted, and stays pending. */
+        /** The entry is deleted but remains pending. */
         KEEPREF,
-        /** It is deleted, and is pending no more. */
+        /** The entry is deleted and removed from all pending entries lists. */
         DELREF,
-        /** It is deleted only if every group has read and acknowledged it. */
+        /** The entry is deleted only if every group has read and acknowledged it. */
         ACKED
     }
 
     /**
-     * What XDELEX and XACKDEL are asked to do.
+     * The parsed arguments of XDELEX and XACKDEL.
      *
-     * @param stream null = there is none
+     * @param stream null if the key does not exist
      */
     record Deletion(@Nullable Stream stream, References references, List<StreamId> ids) {}
 
     /**
-     * Reads the options from argument {@code from} on and finds the stream under the key, or replies an error and
-     * answers null.
+     * Parses the options from argument {@code from} on and looks up the stream, or replies with an error and returns
+     * null.
      */
     static @Nullable Deletion deletion(Call call, int from) {
         Args args = call.args();
@@ -372,7 +372,7 @@ public final class StreamCommands {
                 : null;
     }
 
-    /** Deletes an entry as told; answers what XDELEX replies for it. */
+    /** Deletes an entry according to the policy, and returns its XDELEX status code. */
     static int delete(Stream stream, StreamId id, References references) {
         if (references == References.ACKED && Streams.isAwaited(stream, id)) {
             return STILL_AWAITED;
@@ -383,7 +383,7 @@ public final class StreamCommands {
         return stream.delete(id) ? DELETED : NO_SUCH_ID;
     }
 
-    /** {@code count} ids from argument {@code from} on, or null after replying the error. */
+    /** Parses {@code count} IDs from argument {@code from} on. Returns null after replying with an error. */
     static @Nullable List<StreamId> ids(Call call, int from, int count) {
         List<StreamId> ids = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -1,6 +1,6 @@
 package dev.balsa.node.command.stream;
 
-/** The error lines of Redis 7.2 for streams, to the byte and without the leading minus. Immutable. */
+/** The error lines of Redis 7.2 for streams, byte for byte, without the leading minus. Immutable. */
 final class StreamError {
     static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
     static final String INTERVAL_START = "ERR invalid start ID for the interval";

@@ -26,11 +26,11 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer groups: making and ending them, and what they have pending. */
+/** Commands that create and destroy consumer groups and manage their pending entries. */
 public final class StreamGroupCommands {
     public static final List<Command> TABLE = table(
             container("xgroup", -2).group("stream")
-                    .doc("5.0.0", "depends on the subcommand", "Consumer groups of streams.").subs(
+                    .doc("5.0.0", "depends on the subcommand", "Manages the consumer groups of streams.").subs(
                     write("create", -5, StreamGroupCommands::create, DENYOOM).of("stream")
                             .event("xgroup-create").key("RW INSERT", 2)
                             .syntax("key groupname id=(id | new_id=$) [MKSTREAM] [ENTRIESREAD entries_read:integer]")
@@ -43,7 +43,7 @@ public final class StreamGroupCommands {
                     write("delconsumer", 5, StreamGroupCommands::delConsumer).of("stream")
                             .event("xgroup-delconsumer").key("RW DELETE", 2)
                             .syntax("key groupname consumername")
-                            .doc("5.0.0", "O(N log M), N = its pending entries, M = the group's",
+                            .doc("5.0.0", "O(N log M), N = pending entries of the consumer, M = those of the group",
                                     "Removes a consumer from a group, with what it has pending."),
                     write("destroy", 4, StreamGroupCommands::destroy).of("stream").event("xgroup-destroy")
                             .key("RW DELETE", 2)
@@ -56,18 +56,19 @@ public final class StreamGroupCommands {
                             .doc("5.0.0", "O(1)", "Sets from where on a consumer group reads.")),
             write("xack", -4, StreamGroupCommands::xack, FAST).of("stream").silent().key("RW UPDATE", 1)
                     .syntax("key group id...")
-                    .doc("5.0.0", "O(log N) for each id, N = pending entries", "Acknowledges pending entries."),
+                    .doc("5.0.0", "O(log N) per ID, N = pending entries",
+                            "Acknowledges pending entries of a consumer group."),
             write("xackdel", -6, StreamGroupCommands::xackdel, FAST).of("stream").event("xdel")
                     .export(Export.WHAT_IS_LEFT).key("RW DELETE", 1)
                     .syntax("key group [condition=(KEEPREF | DELREF | ACKED)] IDS ids=(numids:integer id...)")
-                    .doc("8.2.0", "O(log N) for each id and group, N = pending entries",
-                            "Acknowledges pending entries and deletes them."),
+                    .doc("8.2.0", "O(log N) per ID and group, N = pending entries",
+                            "Acknowledges pending entries of a consumer group and deletes them from the stream."),
             read("xpending", -3, StreamGroupCommands::xpending).of("stream").key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key group [filters=([IDLE min-idle-time:integer^6.2.0] start end count:integer "
                             + "[consumer])]")
-                    .doc("5.0.0", "O(N), N = entries replied or, of a summary, consumers",
-                            "Tells what a consumer group has pending."));
+                    .doc("5.0.0", "O(N), N = entries returned, or consumers for a summary",
+                            "Returns the pending entries of a consumer group, or a summary of them."));
 
     private StreamGroupCommands() {}
 
@@ -217,7 +218,7 @@ public final class StreamGroupCommands {
         return true;
     }
 
-    /** The stream that argument 2 names, or MISSING after an error. */
+    /** Returns the stream in argument 2, or MISSING after an error. */
     private static int streamOrError(Call call) {
         int ref = call.find(2);
         if (ref == MISSING) {
@@ -227,7 +228,7 @@ public final class StreamGroupCommands {
         return call.replyIfWrongType(ref, ValueType.STREAM) ? MISSING : ref;
     }
 
-    /** Whether the group is there and the consumer is not: then nothing changes. */
+    /** Returns whether the group exists but the consumer does not, in which case nothing changes. */
     private static boolean lacksConsumer(Call call) {
         int ref = call.peek(2);
         if (ref == MISSING || call.db().type(ref) != ValueType.STREAM) {
@@ -238,13 +239,13 @@ public final class StreamGroupCommands {
         return found >= 0 && findConsumer(call, stream.group(found)) < 0;
     }
 
-    /** Where the consumer stands that argument 4 names, negative if there is none. */
+    /** Returns the index of the consumer in argument 4, or a negative value if it does not exist. */
     private static int findConsumer(Call call, StreamGroup group) {
         Args args = call.args();
         return group.findConsumer(args.array(), args.offset(4), args.length(4));
     }
 
-    /** The group that arguments 2 and 3 name, to change, or null after an error. */
+    /** Opens the group in arguments 2 and 3 for writing. Returns null after an error. */
     private static @Nullable StreamGroup groupForWrite(Call call) {
         int ref = streamOrError(call);
         if (ref == MISSING) {
@@ -258,7 +259,7 @@ public final class StreamGroupCommands {
         return Streams.forWrite(call.db(), ref).groupForWrite(found);
     }
 
-    /** Replies that there is no such subcommand with such arguments. */
+    /** Replies with the error for an unknown subcommand or a wrong number of arguments. */
     static void refuse(Call call, String containerName) {
         call.reply().error(StreamError.subcommand(call.cText(1), containerName));
     }
@@ -310,7 +311,7 @@ public final class StreamGroupCommands {
                 continue;
             }
             int result = StreamCommands.delete(stream, id, deletion.references());
-            // It was pending, so it is told to be deleted, also where the entry had gone before.
+            // A pending entry is reported as deleted even if it was already gone from the stream.
             call.reply().integer(result == StreamCommands.NO_SUCH_ID ? StreamCommands.DELETED : result);
         }
     }
@@ -343,7 +344,7 @@ public final class StreamGroupCommands {
         }
     }
 
-    /** @param consumerAt 0 = of all consumers */
+    /** @param consumerAt the index of the consumer's name; 0 for all consumers */
     private record PendingRange(StreamId start, StreamId end, long count, long minIdleMillis, int consumerAt) {}
 
     private static @Nullable PendingRange pendingRange(Call call) {
@@ -438,7 +439,8 @@ public final class StreamGroupCommands {
     }
 
     /**
-     * The consumer named by an argument, of the stream in another, to change; made if there is none. It was seen now.
+     * Opens the consumer in argument {@code nameAt} for writing, creating it if necessary, and updates its seen time.
+     * Argument {@code streamAt} is the key.
      */
     static StreamConsumer consumer(Call call, StreamGroup group, int streamAt, int nameAt) {
         Args args = call.args();

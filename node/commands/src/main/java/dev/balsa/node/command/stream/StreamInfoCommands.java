@@ -22,11 +22,11 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
-/** What XINFO tells of a stream, its groups and their consumers. */
+/** XINFO, which describes a stream, its groups and their consumers. */
 public final class StreamInfoCommands {
     public static final List<Command> TABLE = table(
             container("xinfo", -2).group("stream")
-                    .doc("5.0.0", "depends on the subcommand", "Tells about streams.").subs(
+                    .doc("5.0.0", "depends on the subcommand", "Inspects streams and their consumer groups.").subs(
                     read("consumers", 4, StreamInfoCommands::consumers).of("stream").key("RO ACCESS", 2)
                             .tips("nondeterministic_output")
                             .syntax("key groupname")
@@ -221,7 +221,7 @@ public final class StreamInfoCommands {
         }
     }
 
-    /** The stream that argument 2 names, or MISSING after an error. */
+    /** Returns the stream in argument 2, or MISSING after an error. */
     private static int streamOrError(Call call) {
         int ref = call.find(2);
         if (ref == MISSING) {

@@ -30,27 +30,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reading on from an id: by oneself, or as a consumer of a group. */
+/** XREAD and XREADGROUP, which read the entries after an ID, independently or as a consumer of a group. */
 public final class StreamReadCommands {
     public static final List<Command> TABLE = table(
             read("xread", -4, StreamReadCommands::xread, BLOCKING).of("stream").keysAfter("RO ACCESS", "STREAMS", 1)
                     .syntax("[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams=(key... id...)")
-                    .doc("5.0.0", "O(N) for each stream, N = entries replied",
-                            "Replies with the entries of streams that follow given ids; may wait for some."),
+                    .doc("5.0.0", "O(N) per stream, N = entries returned",
+                            "Returns the entries of streams after the given IDs. Optionally blocks until one is"
+                                    + " available."),
             write("xreadgroup", -7, StreamReadCommands::xreadgroup, BLOCKING).of("stream").silent()
                     .export(Export.WITHOUT_WAITING)
                     .keysAfter("RO ACCESS", "STREAMS", 4)
                     .syntax("GROUP group_consumer=(group consumer) [COUNT count:integer] [BLOCK "
                             + "milliseconds:integer] [CLAIM min-idle-time:integer^8.4.0] [NOACK] STREAMS "
                             + "streams=(key... id...)")
-                    .doc("5.0.0", "O(N) for each stream, N = entries replied",
-                            "Replies with entries that no consumer of the group was given, or with those that this"
-                                    + " one was given and has not acknowledged."));
+                    .doc("5.0.0", "O(N) per stream, N = entries returned",
+                            "Returns new entries for a consumer of a group, or its unacknowledged entries. Optionally"
+                                    + " blocks until one is available."));
 
     /** A subcommand of BALSA, for frontends that read streams of several groups. */
     public static final Row XFROM = read("xfrom", -6, StreamReadCommands::xfrom, NOSCRIPT, NO_MULTI).of("server")
             .internal()
-            .doc("7.2.0", "O(N), N = streams", "Replies with the ids behind which XREAD or XREADGROUP would read.");
+            .doc("7.2.0", "O(N), N = streams", "Returns the IDs after which XREAD or XREADGROUP would read.");
 
     private static final long NEVER_WAITS = -1;
 
@@ -121,7 +122,7 @@ public final class StreamReadCommands {
             }
         }
 
-        /** Replies the command's error, or where it would go on; changes nothing. */
+        /** Replies with the command's error, or with the IDs after which it would read. Changes nothing. */
         void replyIds() {
             StreamId @Nullable [] after = readsOptions() ? ids() : null;
             if (after == null) {
@@ -161,7 +162,7 @@ public final class StreamReadCommands {
             return true;
         }
 
-        /** The command with ids in the place of $ and +: what they mean is what was there when it came. */
+        /** Returns the command with $ and + replaced by the IDs that they denoted when it arrived. */
         private Args resolved(StreamId[] after) {
             byte[][] words = new byte[args.count()][];
             for (int i = 0; i < words.length; i++) {
@@ -248,7 +249,10 @@ public final class StreamReadCommands {
             return true;
         }
 
-        /** The ids to read on from, {@link StreamId#MAX} for what is new to a group; null after an error. */
+        /**
+         * Returns the IDs to read after, with {@link StreamId#MAX} for a group's undelivered entries; null after an
+         * error.
+         */
         private StreamId @Nullable [] ids() {
             StreamId[] after = new StreamId[streams];
             for (int i = 0; i < streams; i++) {
@@ -362,7 +366,7 @@ public final class StreamReadCommands {
             exportDelivery(i, group, id);
         }
 
-        /** What CLAIM takes depends on the time, so the change stream names each entry. */
+        /** The entries that CLAIM selects depend on the time, so the change stream names each of them. */
         private void exportDelivery(int i, StreamGroup group, StreamId id) {
             if (minIdleMillis >= 0) {
                 long place = group.pending().find(id.ms(), id.seq());
@@ -378,7 +382,7 @@ public final class StreamReadCommands {
             call.reply().bulk(args, streamsAt + i);
         }
 
-        /** What the consumer was given and has not acknowledged. */
+        /** Replies with the entries that were delivered to the consumer and are not yet acknowledged. */
         private void history(int i, Stream stream, StreamGroup group, StreamConsumer consumer, StreamId from) {
             int mark = call.reply().arrayLater();
             int entries = 0;

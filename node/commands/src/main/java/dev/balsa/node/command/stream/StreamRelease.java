@@ -12,7 +12,10 @@ import dev.balsa.proto.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** XNACK: pending entries lose their consumer, so that any consumer can claim them at once. One object for a call. */
+/**
+ * XNACK, which releases pending entries from their consumer so that any consumer can claim them immediately. One
+ * instance serves one call.
+ */
 final class StreamRelease {
     private final Call call;
     private @Nullable List<StreamId> ids;
@@ -85,7 +88,7 @@ final class StreamRelease {
         long deliveries = retryCount >= 0 ? retryCount : args.is(3, "FATAL") ? Long.MAX_VALUE
                 : Math.max(0, group.deliveries(place) - (args.is(3, "SILENT") ? 1 : 0));
         group.release(place, deliveries);
-        // The second FORCE makes room for the XCLAIM that replaces this command for an older follower.
+        // The second FORCE reserves space for the XCLAIM that replaces this command for an older Redis replica.
         call.rewrite().add("XNACK", args.copy(1), args.copy(2), "SILENT", "IDS", 1, id, "RETRYCOUNT", deliveries,
                 stream.has(id) ? List.of("FORCE", "FORCE") : List.of());
         return true;

@@ -8,7 +8,7 @@ import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.proto.resp.RespWriter;
 
-/** Writes ids and entries into replies, straight from a stream's memory. Pure functions. */
+/** Writes IDs and entries into replies directly from a stream's memory. Pure functions. */
 final class StreamReplies {
     private StreamReplies() {}
 
@@ -16,7 +16,7 @@ final class StreamReplies {
         id(call, id.ms(), id.seq());
     }
 
-    /** An id as a bulk string. */
+    /** Writes an ID as a bulk string. */
     static void id(Call call, long ms, long seq) {
         byte[] text = call.scratch();
         int length = unsigned(ms, text, 0);
@@ -36,13 +36,13 @@ final class StreamReplies {
         return end;
     }
 
-    /** The entry under the cursor: an array of its id and its fields. */
+    /** Writes the entry at the cursor as an array of its ID and its fields. */
     static void entry(Call call, Stream stream, StreamCursor entry) {
         call.reply().array(2);
         idAndFields(call, stream, entry);
     }
 
-    /** An entry of XREADGROUP CLAIM, which also has its idle time and its earlier deliveries. */
+    /** Writes an entry of XREADGROUP CLAIM, which includes its idle time and its number of earlier deliveries. */
     static void claimedEntry(Call call, Stream stream, StreamCursor entry, long idleMillis, long deliveries) {
         call.reply().array(4);
         idAndFields(call, stream, entry);
@@ -71,7 +71,7 @@ final class StreamReplies {
         }
     }
 
-    /** An array of the entries that the cursor has yet to reach, at most {@code count} of them if that is not 0. */
+    /** Writes an array of the cursor's remaining entries, at most {@code count} of them unless that is 0. */
     static void entries(Call call, Stream stream, StreamCursor cursor, long count) {
         int mark = call.reply().arrayLater();
         int entries = 0;
@@ -82,7 +82,7 @@ final class StreamReplies {
         call.reply().arrayLength(mark, entries);
     }
 
-    /** The entry of an id, or, if it is gone, an array of the id and nil. */
+    /** Writes the entry with an ID. If it was deleted, writes an array of the ID and nil, and returns false. */
     static boolean entryOrNil(Call call, Stream stream, StreamId id) {
         StreamCursor cursor = stream.range(id, id, false);
         if (cursor.next()) {

@@ -8,11 +8,11 @@ import dev.balsa.node.engine.value.StreamId;
 import java.util.List;
 
 /*
- * With KEEPREF, DELREF, ACKED or IDMP the effect consists of commands that every version of Redis has:
+ * With KEEPREF, DELREF, ACKED or IDMP, the change stream gets commands that every version of Redis has:
  *
  *     XACK s g id...               DELREF: for each group that had some of the entries pending
- *     XTRIM s MINID id ACKED       ACKED, if entries behind a kept one were removed; an older follower skips it and
- *     XDEL s id...                 deletes them one by one
+ *     XTRIM s MINID id ACKED       ACKED, if entries after a retained one were removed; an older Redis replica skips
+ *     XDEL s id...                 the XTRIM and deletes them one by one
  *     XTRIM s MAXLEN length        otherwise
  */
 /** Trims a stream for XADD and XTRIM. Pure functions. */

@@ -1,4 +1,4 @@
-/** Streams and their consumer groups. */
+/** Commands on streams and their consumer groups. */
 @NullMarked
 package dev.balsa.node.command.stream;
 

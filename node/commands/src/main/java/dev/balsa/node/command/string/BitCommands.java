@@ -21,28 +21,30 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands on the bits of strings. The table is the contents page; methods follow in its order. */
+/** Commands on the bits of strings. The methods are in the order of the table. */
 public final class BitCommands {
     public static final List<Command> TABLE = table(
             write("setbit", 4, BitCommands::setBit, DENYOOM).of("bitmap").event("setbit")
                     .key("RW ACCESS UPDATE", 1)
                     .syntax("key offset:integer value:integer")
-                    .doc("2.2.0", "O(1)", "Sets a bit of a string and replies with what it was."),
+                    .doc("2.2.0", "O(1)", "Sets or clears a bit of a string and returns its previous value."),
             read("getbit", 3, BitCommands::getBit, FAST).of("bitmap").key("RO ACCESS", 1)
                     .syntax("key offset:integer")
-                    .doc("2.2.0", "O(1)", "Replies with a bit of a string."),
+                    .doc("2.2.0", "O(1)", "Returns the bit at an offset of a string."),
             read("bitcount", -2, BitCommands::bitCount).of("bitmap").key("RO ACCESS", 1)
                     .syntax("key [index=(start:integer end:integer [index_unit=(BYTE | BIT)^7.0.0])]")
-                    .doc("2.6.0", "O(N), N = bytes looked at", "Counts the bits of a string that are set."),
+                    .doc("2.6.0", "O(N), N = bytes scanned", "Returns the number of set bits in a string."),
             read("bitpos", -3, BitCommands::bitPos).of("bitmap").key("RO ACCESS", 1)
                     .syntax("key bit:integer [index=(start:integer [end_index=(end:integer [index_unit=(BYTE | "
                             + "BIT)^7.0.0])])]")
-                    .doc("2.8.7", "O(N), N = bytes looked at", "Finds the first bit of a string that is set or clear."),
+                    .doc("2.8.7", "O(N), N = bytes scanned",
+                            "Returns the position of the first set or clear bit in a string."),
             write("bitop", -4, BitCommands::bitOp, DENYOOM).of("bitmap").eventOrDel("set").key("OW UPDATE", 2)
                     .keys("RO ACCESS", 3, -1, 1)
                     .syntax("operation=(AND | OR | XOR | NOT | DIFF^8.2.0 | DIFF1^8.2.0 | ANDOR^8.2.0 | "
                             + "ONE^8.2.0) destkey:key key@1...")
-                    .doc("2.6.0", "O(N), N = bytes of all sources", "Combines strings bit by bit into another."),
+                    .doc("2.6.0", "O(N), N = bytes of all sources",
+                            "Performs a bitwise operation on strings and stores the result in a key."),
             write("bitfield", -2, BitFields::bitField, DENYOOM).of("bitmap").event("setbit")
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
                     .notes("This command allows both access and modification of the key")
@@ -50,10 +52,11 @@ public final class BitCommands {
                             + "wrap_sat_fail=(WRAP | SAT | FAIL)] write_operation=(SET "
                             + "encoding_offset_value=(encoding offset:integer value:integer) | INCRBY "
                             + "encoding_offset_increment=(encoding offset:integer increment:integer))))...]")
-                    .doc("3.2.0", "O(1) for each operation", "Reads and changes integers of any width in a string."),
+                    .doc("3.2.0", "O(1) per operation",
+                            "Reads and modifies integer fields of up to 64 bits in a string."),
             read("bitfield_ro", -2, BitFields::bitFieldRo, FAST).of("bitmap").key("RO ACCESS", 1)
                     .syntax("key [GET encoding_offset=(encoding offset:integer)]...")
-                    .doc("6.0.0", "O(1) for each operation", "Reads integers of any width in a string."));
+                    .doc("6.0.0", "O(1) per operation", "Reads integer fields of up to 64 bits in a string."));
 
     private static final String BIT_OFFSET = "ERR bit offset is not an integer or out of range";
     private static final String BIT_VALUE = "ERR bit is not an integer or out of range";
@@ -208,11 +211,11 @@ public final class BitCommands {
         long found = call.db().isInteger(ref)
                 ? Bits.find(MemorySegment.ofArray(Strings.bytes(call.db(), ref)), 0, from, to, wanted)
                 : Bits.find(call.db().segment(), call.db().valueOffset(ref), from, to, wanted);
-        // Without an end, zeros follow the string without end.
+        // If no end is given, the string is treated as padded with zeros on the right.
         call.reply().integer(found < 0 && !wanted && args.count() < 5 ? length * 8 : found);
     }
 
-    /** Bits of the unit that argument {@code i} names (bytes if there is none), or 0 after an error. */
+    /** Returns the size in bits of the unit in argument {@code i} (BYTE by default), or 0 after an error. */
     private static int unit(Call call, int i) {
         Args args = call.args();
         if (i >= args.count() || args.is(i, "BYTE")) {
@@ -265,7 +268,8 @@ public final class BitCommands {
             call.remove(2);
         }
         if (length > 0) {
-            // A piece of the result depends on that piece of the sources alone, so one of them may be the target.
+            // Each chunk of the result depends only on the same chunk of the sources, so the destination may be a
+            // source.
             byte[] piece = new byte[Math.min(length, PIECE_BYTES)];
             for (int at = 0; at < length; at += PIECE_BYTES) {
                 int bytes = Math.min(PIECE_BYTES, length - at);
@@ -293,7 +297,7 @@ public final class BitCommands {
         return null;
     }
 
-    /** Has the target's string {@code length} bytes at least, so that it does not grow piece by piece. */
+    /** Extends the destination to at least {@code length} bytes, so that it does not grow chunk by chunk. */
     private static void reserve(Call call, int length) {
         Args args = call.args();
         Database db = call.db();
@@ -339,9 +343,9 @@ public final class BitCommands {
         }
     }
 
-    // -- what bit commands share ----------------------------------------------------------------------------------
+    // -- shared helpers -------------------------------------------------------------------------------------------
 
-    /** Reads the place of a bit; {@code width} bits a step where it is written as {@code #step}, if that is not 0. */
+    /** Parses a bit offset. If {@code width} is not 0, {@code #n} means n times {@code width} bits. */
     static boolean readsOffset(Call call, int i, int width) {
         Args args = call.args();
         int skipped = width > 0 && args.length(i) > 0 && args.array()[args.offset(i)] == '#' ? 1 : 0;
@@ -359,7 +363,10 @@ public final class BitCommands {
         return false;
     }
 
-    /** Copies bytes of a string (0 or MISSING: of an empty one) into an array; beyond its end are zeros. */
+    /**
+     * Copies bytes of a string into an array, padding with zeros past its end. A reference of 0 or MISSING is an empty
+     * string.
+     */
     static void readBytes(Database db, int ref, long from, byte[] into, int bytes) {
         int there = ref == MISSING ? 0 : Math.clamp(Strings.length(db, ref) - from, 0, bytes);
         if (there > 0 && db.isInteger(ref)) {

@@ -107,7 +107,7 @@ final class BitFields {
         }
     }
 
-    /** Carries out what {@link #run} has checked. */
+    /** Executes the operations that {@link #run} has validated. */
     private static void act(Call call) {
         Args args = call.args();
         Overflow overflow = Overflow.WRAP;
@@ -121,7 +121,7 @@ final class BitFields {
             }
             Action action = action(args, i);
             if (action == null || !BitCommands.readsOffset(call, i + 2, bits(args, i + 1))) {
-                throw new IllegalStateException("not checked: " + args);
+                throw new IllegalStateException("arguments were not validated: " + args);
             }
             act(call, i, action, overflow, call.number(), bytes);
             i += action.arguments + 1;
@@ -186,8 +186,8 @@ final class BitFields {
     }
 
     /**
-     * 1 if the sum is above what so many bits hold, -1 if it is below, else 0. The differences may turn over: SET of a
-     * very low number saturates at the upper limit, as in Redis.
+     * Returns 1 if the sum overflows the given width, -1 if it underflows, otherwise 0. The differences may wrap
+     * around: SET of a very low number saturates at the upper limit, as in Redis.
      */
     private static int overSigned(long value, long increment, int bits) {
         long max = limit(true, bits, true);
@@ -200,7 +200,7 @@ final class BitFields {
         return value < min || (down && increment < min - value) ? -1 : 0;
     }
 
-    /** As {@link #overSigned}; a negative value is a very large one. */
+    /** Like {@link #overSigned}; a negative value counts as a very large unsigned one. */
     private static int overUnsigned(long value, long increment, int bits) {
         long max = limit(true, bits, false);
         if (Long.compareUnsigned(value, max) > 0 || (increment > 0 && value > max - increment)) {

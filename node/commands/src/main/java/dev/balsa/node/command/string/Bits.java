@@ -6,7 +6,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Bits of strings, eight bytes at a time. Bit 0 is the highest of the first byte. Pure functions. */
+/**
+ * Bit operations on strings, eight bytes at a time. Bit 0 is the most significant bit of the first byte. Pure
+ * functions.
+ */
 final class Bits {
     private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -15,12 +18,12 @@ final class Bits {
 
     private Bits() {}
 
-    /** Set bits from {@code from} to {@code to}, inclusive. */
+    /** Counts the set bits from {@code from} to {@code to}, inclusive. */
     static long count(MemorySegment memory, long at, long from, long to) {
         long count = 0;
         long byteAt = from >>> 3;
         long end = (to >>> 3) + 1;
-        // An int counts the steps and four sums stand side by side: then the JIT checks once, not for each of them.
+        // An int loop counter and four independent sums let the JIT check bounds once instead of for each access.
         int steps = (int) ((end - byteAt) >>> 5);
         long start = at + byteAt;
         long second = 0;
@@ -43,7 +46,7 @@ final class Bits {
         return count - Integer.bitCount(first & ~(0xff >> (from & 7))) - Integer.bitCount(last & (0x7f >> (to & 7)));
     }
 
-    /** The first bit from {@code from} to {@code to}, inclusive, that is {@code wanted}, or -1. */
+    /** Returns the first bit from {@code from} to {@code to}, inclusive, that equals {@code wanted}, or -1. */
     static long find(MemorySegment memory, long at, long from, long to, boolean wanted) {
         long turned = wanted ? 0 : -1;
         long bit = from & ~7L;
@@ -69,7 +72,7 @@ final class Bits {
         return -1;
     }
 
-    /** What BITOP does with bits. */
+    /** The operations of BITOP. */
     enum Operation {
         AND,
         OR,
@@ -80,14 +83,14 @@ final class Bits {
         ANDOR,
         ONE;
 
-        /** Whether it came with Redis 8.2. */
+        /** Returns whether the operation was added in Redis 8.2. */
         boolean isRecent() {
             return compareTo(NOT) > 0;
         }
     }
 
     /**
-     * Computes one of the recent operations from three masks.
+     * Computes one of the operations of Redis 8.2 from three masks.
      *
      * @param first the bits of the first source; receives the result
      * @param others the bits that are set in any other source
@@ -104,7 +107,7 @@ final class Bits {
         }
     }
 
-    /** Combines {@code into[0, length)} with as many bytes from memory. NOT takes these alone. */
+    /** Combines {@code into[0, length)} with the same number of bytes from memory. NOT uses only the latter. */
     static void combine(Operation operation, byte[] into, MemorySegment memory, long at, int length) {
         int i = 0;
         for (; i + 8 <= length; i += 8) {

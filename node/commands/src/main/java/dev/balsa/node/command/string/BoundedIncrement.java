@@ -16,9 +16,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INCREX. It replies the new value and the increment that was applied. A result outside the bounds changes nothing,
- * unless SATURATE limits it to the bound. Integers are computed as long doubles, which hold all 64 bits and the carry.
- * One object serves one call.
+ * INCREX, which replies with the new value and the increment that was applied. A result outside the bounds changes
+ * nothing, unless SATURATE clamps it to the bound. Integers are computed as long doubles, which hold all 64 bits and
+ * the carry. One instance serves one call.
  */
 final class BoundedIncrement {
     private static final LongDouble INTEGER_MIN = LongDouble.of(Long.MIN_VALUE);

@@ -17,27 +17,29 @@ import dev.balsa.node.engine.value.HyperLogLog;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** Counting different elements, about. The table is the contents page; methods follow in its order. */
+/** HyperLogLog commands, which estimate the number of distinct elements. The methods are in the order of the table. */
 public final class HyperLogLogCommands {
     public static final List<Command> TABLE = table(
             write("pfadd", -2, HyperLogLogCommands::pfadd, DENYOOM, FAST).of("hyperloglog").event("pfadd")
                     .key("RW INSERT", 1)
                     .syntax("key [element...]")
-                    .doc("2.8.9", "O(1) for each element", "Adds elements to a HyperLogLog."),
+                    .doc("2.8.9", "O(1) per element", "Adds elements to a HyperLogLog."),
             read("pfcount", -2, HyperLogLogCommands::pfcount).of("hyperloglog").keys("RW ACCESS", 1, -1, 1)
                     .notes("RW because it may change the internal representation of the key, and propagate to"
                             + " replicas")
                     .syntax("key...")
-                    .doc("2.8.9", "O(N), N = keys", "Replies about how many different elements were added."),
+                    .doc("2.8.9", "O(N), N = keys",
+                            "Returns the approximate number of distinct elements in one or more HyperLogLogs."),
             write("pfmerge", -2, HyperLogLogCommands::pfmerge, DENYOOM).of("hyperloglog").event("pfadd")
                     .key("RW ACCESS INSERT", 1).keys("RO ACCESS", 2, -1, 1)
                     .syntax("destkey:key sourcekey:key@1...")
                     .doc("2.8.9", "O(N), N = keys", "Merges HyperLogLogs into one."),
             write("pfdebug", 3, HyperLogLogDebug::pfdebug, DENYOOM, ADMIN).of("hyperloglog").silent().internal()
                     .key("RW ACCESS", 2)
-                    .doc("2.8.9", "O(N), N = registers", "Tells how a HyperLogLog is kept, for tests."),
+                    .doc("2.8.9", "O(N), N = registers",
+                            "Inspects the internal representation of a HyperLogLog. Intended for tests."),
             elsewhere("pfselftest", 1, ADMIN).of("hyperloglog").internal()
-                    .doc("2.8.9", "O(N), N = elements counted", "Tests whether counting is right."));
+                    .doc("2.8.9", "O(N), N = elements counted", "Runs a self-test of the HyperLogLog implementation."));
 
     private static final String NOT_ONE = "WRONGTYPE Key is not a valid HyperLogLog string value.";
     static final String CORRUPT = "INVALIDOBJ Corrupted HLL object detected";
@@ -130,7 +132,7 @@ public final class HyperLogLogCommands {
         return new HyperLogLogs(call.db(), args.array(), args.offset(keyAt), args.length(keyAt), sparseMaxBytes);
     }
 
-    /** Raises registers to those of all keys; false after an error. */
+    /** Merges the registers of all keys into {@code registers}; returns false after an error. */
     private static boolean merges(Call call, byte[] registers) {
         Database db = call.db();
         for (int i = 1; i < call.args().count(); i++) {

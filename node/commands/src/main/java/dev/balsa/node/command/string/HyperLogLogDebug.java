@@ -9,11 +9,11 @@ import dev.balsa.proto.log.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** What tests ask about HyperLogLogs: PFDEBUG and PFSELFTEST. */
+/** PFDEBUG and PFSELFTEST, which test suites use. */
 public final class HyperLogLogDebug {
     private static final String OLD_NODES = "ERR PFDEBUG TODENSE waits until every node of the cluster knows it";
     private static final int ELEMENTS = 100_000;
-    /** Four times the standard error: a count beyond that is wrong, not unlucky. */
+    /** Four times the standard error. A larger deviation indicates a bug rather than chance. */
     private static final double ERROR_MAX = 4 * 1.04 / 128;
 
     private HyperLogLogDebug() {}
@@ -72,7 +72,7 @@ public final class HyperLogLogDebug {
         return text.toString();
     }
 
-    /** A node of an older version refuses it, and would keep another form of the value. */
+    /** A node of an older release rejects TODENSE, and would keep a different encoding of the value. */
     private static void makeDense(Call call, boolean dense) {
         if (!dense && !call.state().features().contains(Feature.REDIS_7_2_EFFECTS)) {
             call.reply().error(OLD_NODES);
@@ -84,7 +84,7 @@ public final class HyperLogLogDebug {
         call.reply().integer(dense ? 0 : 1);
     }
 
-    /** Counts different elements; the error line if the count is off, else empty. */
+    /** Counts distinct elements. Returns the error line if the estimate is too far off, otherwise an empty string. */
     public static String test() {
         byte[] registers = new byte[HyperLogLog.REGISTERS];
         for (int i = 1; i <= ELEMENTS; i++) {

@@ -11,14 +11,14 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 
 /*
- * LCS is the dynamic programming table of textbooks: cell (i, j) is the length of the longest common subsequence of
- * the first i bytes of a and the first j bytes of b. Redis keeps the table, four bytes a cell. The way back through
- * it needs only one bit a cell: whether, at unequal bytes, the cell above is larger than the one to the left. So two
- * rows of lengths and one bit a cell are kept: 16 MiB where Redis takes 512. The bound on the strings stays that of
- * Redis, for its error to come at the same place.
+ * LCS uses the textbook dynamic programming table: cell (i, j) is the length of the longest common subsequence of the
+ * first i bytes of a and the first j bytes of b. Redis stores the table with four bytes per cell. The traceback needs
+ * only one bit per cell: whether, at unequal bytes, the cell above is larger than the one to the left. This
+ * implementation therefore stores two rows of lengths and one bit per cell: 16 MiB where Redis needs 512. The limit on
+ * the string lengths is that of Redis, so that the same inputs produce its error.
  */
 
-/** The LCS command. One object serves one call. */
+/** The LCS command. One instance serves one call. */
 final class Lcs {
     private static final byte[] NOTHING = {};
     private static final int CELL_BYTES_IN_REDIS = 4;
@@ -37,9 +37,9 @@ final class Lcs {
     }
 
     /**
-     * What is asked for.
+     * The options of the command.
      *
-     * @param matchMin matches shorter than this are left out
+     * @param matchMin shorter matches are omitted
      */
     private record Options(boolean len, boolean idx, boolean withMatchLen, long matchMin) {}
 
@@ -147,7 +147,7 @@ final class Lcs {
         return found;
     }
 
-    /** Replies runs of bytes that match in both strings, from the end to the start; returns how many. */
+    /** Writes the runs of bytes that match in both strings, from last to first, and returns their number. */
     private int replyMatches(RespWriter reply, Options options) {
         int matches = 0;
         int i = a.length;

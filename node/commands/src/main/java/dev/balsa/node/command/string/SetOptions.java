@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of SET, MSETEX and GETEX. Immutable.
  *
- * @param unit null: no time is given; else it is argument {@code timeAt}
- * @param comparison null: none is given; else its operand is argument {@code operandAt}
+ * @param unit null if no time is given; otherwise the time is argument {@code timeAt}
+ * @param comparison null if none is given; otherwise its operand is argument {@code operandAt}
  */
 public record SetOptions(
         boolean nx,
@@ -29,17 +29,17 @@ public record SetOptions(
         GETEX
     }
 
-    /** Options of SET, or null where Redis replies a syntax error. */
+    /** Parses the options of SET; returns null on a syntax error. */
     public static @Nullable SetOptions ofSet(Args args) {
         return args.count() == 3 ? NONE : parse(args, 3, Variant.SET);
     }
 
-    /** Options of GETEX, or null where Redis replies a syntax error. */
+    /** Parses the options of GETEX; returns null on a syntax error. */
     static @Nullable SetOptions ofGetEx(Args args) {
         return args.count() == 2 ? NONE : parse(args, 2, Variant.GETEX);
     }
 
-    /** Options of MSETEX from argument {@code from} on, or null where Redis replies a syntax error. */
+    /** Parses the options of MSETEX from argument {@code from} on; returns null on a syntax error. */
     static @Nullable SetOptions ofMsetEx(Args args, int from) {
         return args.count() == from ? NONE : parse(args, from, Variant.MSETEX);
     }
@@ -72,7 +72,7 @@ public record SetOptions(
                 persist = true;
             } else {
                 ExpireTime.Unit named = unit(args, i);
-                // The same unit may be given again (the last one counts), another one may not.
+                // The same unit may be repeated, and the last one wins. A different unit is an error.
                 if (named == null || keepTtl || persist || (unit != null && unit != named) || i + 1 == args.count()) {
                     return null;
                 }

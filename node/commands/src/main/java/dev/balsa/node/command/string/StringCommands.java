@@ -32,12 +32,12 @@ import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands on string values. The table is the contents page; methods follow in its order. */
+/** String commands. The methods are in the order of the table. */
 public final class StringCommands {
     public static final List<Command> TABLE = table(
             read("get", 2, StringCommands::get, FAST).of("string").key("RO ACCESS", 1)
                     .syntax("key")
-                    .doc("1.0.0", "O(1)", "Replies with the string value of a key."),
+                    .doc("1.0.0", "O(1)", "Returns the string value of a key."),
             write("set", -3, StringCommands::set, DENYOOM).of("string")
                     .events(set -> announceSet(set, 3)).export(Export.TIMED)
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
@@ -47,62 +47,64 @@ public final class StringCommands {
                             + "[expiration=(EX seconds:integer^2.6.12 | PX milliseconds:integer^2.6.12 | EXAT "
                             + "unix-time-seconds:unix-time^6.2.0 | PXAT unix-time-milliseconds:unix-time^6.2.0 | "
                             + "KEEPTTL^6.0.0)]")
-                    .doc("1.0.0", "O(1)", "Sets the string value of a key, whatever type was there before."),
+                    .doc("1.0.0", "O(1)", "Sets the string value of a key, overwriting a value of any type."),
             write("getset", 3, StringCommands::getSet, DENYOOM, FAST).of("string").event("set")
                     .key("RW ACCESS UPDATE", 1)
                     .replaced("6.2.0", "SET with the GET argument")
                     .syntax("key value")
-                    .doc("1.0.0", "O(1)", "Replaces the string value of a key and replies with the old one."),
+                    .doc("1.0.0", "O(1)", "Sets the string value of a key and returns the previous value."),
             write("getdel", 2, StringCommands::getDel, FAST).of("string")
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).key("RW ACCESS DELETE", 1)
                     .syntax("key")
-                    .doc("6.2.0", "O(1)", "Replies with the string value of a key and removes the key."),
+                    .doc("6.2.0", "O(1)", "Returns the string value of a key and deletes the key."),
             write("delex", -2, StringCommands::delEx, FAST).of("string")
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
                     .key("RW DELETE VARIABLE_FLAGS", 1)
                     .syntax("key [condition=(IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE "
                             + "ifdne-digest)]")
                     .doc("8.4.0", "O(1) by value, O(N) by digest, N = length of the string",
-                            "Removes a key if its string value or the digest of it is, or is not, the given one."),
+                            "Deletes a key, optionally only if its value or digest matches or differs from a given"
+                                    + " one."),
             write("delifeq", 3, StringCommands::delIfEq, FAST).of("string").requires(Feature.LEVEL_3)
                     .events(gone -> gone.eachOrDel(KeyspaceEvents.GENERIC, "del")).export(Export.WHAT_IS_LEFT)
                     .key("RM DELETE", 1).syntax("key value")
-                    .doc("9.0.0", "O(1)", "Removes a key if its string value is the given one."),
+                    .doc("9.0.0", "O(1)", "Deletes a key if its string value equals the given one."),
             read("digest", 2, StringCommands::digest, FAST).of("string").key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("8.4.0", "O(N), N = length of the string",
-                            "Replies with the XXH3 digest of the string value of a key."),
+                            "Returns the XXH3 digest of the string value of a key."),
             write("getex", -2, StringCommands::getEx, FAST).of("string")
                     .events(StringCommands::announceGetEx).export(Export.TIMED).key("RW ACCESS UPDATE", 1)
                     .notes("RW and UPDATE because it changes the TTL")
                     .syntax("key [expiration=(EX seconds:integer | PX milliseconds:integer | EXAT "
                             + "unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time | PERSIST)]")
-                    .doc("6.2.0", "O(1)", "Replies with the string value of a key and changes its time to live."),
+                    .doc("6.2.0", "O(1)", "Returns the string value of a key and optionally changes its expiry time."),
             write("append", 3, StringCommands::append, DENYOOM, FAST).of("string").event("append")
                     .key("RW INSERT", 1)
                     .syntax("key value")
-                    .doc("2.0.0", "O(1) amortized", "Appends bytes to a string, creating the key if it is missing."),
+                    .doc("2.0.0", "O(1) amortized",
+                            "Appends a string to the value of a key. Creates the key if it does not exist."),
             read("strlen", 2, StringCommands::strlen, FAST).of("string").key("RO", 1)
                     .syntax("key")
-                    .doc("2.2.0", "O(1)", "Replies with the length of the string value of a key."),
+                    .doc("2.2.0", "O(1)", "Returns the length of the string value of a key."),
             write("setrange", 4, StringCommands::setRange, DENYOOM).of("string").event("setrange")
                     .key("RW UPDATE", 1)
                     .syntax("key offset:integer value")
                     .doc("2.2.0", "O(N), N = bytes written",
-                            "Overwrites a part of a string, growing it with zero bytes if needed."),
+                            "Overwrites part of a string at an offset, padding it with zero bytes if necessary."),
             read("getrange", 4, StringCommands::getRange).of("string").key("RO ACCESS", 1)
                     .syntax("key start:integer end:integer")
-                    .doc("2.4.0", "O(N), N = bytes replied", "Replies with a part of the string value of a key."),
+                    .doc("2.4.0", "O(N), N = bytes returned", "Returns a substring of the string value of a key."),
             read("substr", 4, StringCommands::getRange).of("string").key("RO ACCESS", 1)
                     .replaced("2.0.0", "GETRANGE")
                     .syntax("key start:integer end:integer")
-                    .doc("1.0.0", "O(N), N = bytes replied", "Replies with a part of the string value of a key."),
+                    .doc("1.0.0", "O(N), N = bytes returned", "Returns a substring of the string value of a key."),
             read("mget", -2, StringCommands::mget, FAST).of("string").keys("RO ACCESS", 1, -1, 1)
                     .tips("request_policy:multi_shard")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys",
-                            "Replies with the string values of several keys."
-                                    + " Atomic across groups with cross-group-atomicity atomic."),
+                            "Returns the string values of several keys. Atomic across groups if cross-group-atomicity"
+                                    + " is atomic."),
             write("mset", -3, StringCommands::mset, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW UPDATE", 1, -1, 2)
                     .tips("request_policy:multi_shard", "response_policy:all_succeeded")
@@ -112,19 +114,21 @@ public final class StringCommands {
             write("msetnx", -3, StringCommands::msetNx, DENYOOM).of("string")
                     .events(StringCommands::announceEachArgument).keys("OW INSERT", 1, -1, 2)
                     .syntax("key_value=(key value)...")
-                    .doc("1.0.1", "O(N), N = keys", "Sets the string values of several keys if none of them exists."),
-            // No tips: a proxy that splits the keys of a request would have to count them anew.
+                    .doc("1.0.1", "O(N), N = keys",
+                            "Sets the string values of several keys only if none of them exists."),
+            // No tips: a proxy that splits the keys of a request would have to recompute numkeys.
             write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS).of("string")
                     .events(set -> announceSet(set, 2)).export(Export.WHAT_IS_LEFT)
                     .keys(new KeySpec("OW UPDATE", null, 1, new KeySpec.Count(0, 1, 2)))
                     .syntax("numkeys:integer data=(key value)... [condition=(NX | XX)] [expiration=(EX "
                             + "seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:unix-time | PXAT "
                             + "unix-time-milliseconds:unix-time | KEEPTTL)]")
-                    .doc("8.4.0", "O(N), N = keys", "Sets the string values and one time to live of several keys."),
+                    .doc("8.4.0", "O(N), N = keys",
+                            "Sets the string values of several keys, optionally with a common expiry time."),
             write("setnx", 3, StringCommands::setNx, DENYOOM, FAST).of("string").event("set")
                     .key("OW INSERT", 1)
                     .syntax("key value")
-                    .doc("1.0.0", "O(1)", "Sets the string value of a key if the key does not exist."),
+                    .doc("1.0.0", "O(1)", "Sets the string value of a key only if the key does not exist."),
             write("setex", 4, StringCommands::setEx, DENYOOM).of("string")
                     .events(StringCommands::announceWithExpiry).export(Export.TIMED).key("OW UPDATE", 1)
                     .syntax("key seconds:integer value")
@@ -136,7 +140,7 @@ public final class StringCommands {
             read("lcs", -3, StringCommands::lcs).of("string").keys("RO ACCESS", 1, 2, 1)
                     .syntax("key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]")
                     .doc("7.0.0", "O(N*M), N and M = lengths of the strings",
-                            "Finds the longest common subsequence of two strings."));
+                            "Returns the longest common subsequence of two strings."));
 
     private static final byte[] NOTHING = {};
 
@@ -352,7 +356,7 @@ public final class StringCommands {
         }
         Database db = call.db();
         int length = Strings.length(db, ref);
-        // Both negative and crossed is empty in Redis even where clipping at zero would make them meet.
+        // In Redis, two negative indexes with start > end give an empty result, even if clamping would make them equal.
         boolean crossed = start < 0 && end < 0 && start > end;
         long from = Math.max(start < 0 ? start + length : start, 0);
         long to = Math.min(Math.max(end < 0 ? end + length : end, 0), length - 1L);
@@ -485,7 +489,7 @@ public final class StringCommands {
         }
     }
 
-    /** Sets key 1 to argument {@code valueAt}; a deadline that has passed already removes the key instead. */
+    /** Sets the key in argument 1 to argument {@code valueAt}. An expiry time in the past deletes the key instead. */
     private static void put(Call call, int valueAt, long deadlineMillis) {
         put(call, 1, valueAt, deadlineMillis);
     }
@@ -503,7 +507,8 @@ public final class StringCommands {
     }
 
     /**
-     * Writes argument {@code valueAt} at byte {@code at} of key 1 and replies the new length, or the error of Redis.
+     * Writes argument {@code valueAt} at byte {@code at} of the key in argument 1, and replies with the new length or
+     * Redis' error.
      */
     private static void overwrite(Call call, long at, int valueAt) {
         Args args = call.args();
@@ -516,7 +521,7 @@ public final class StringCommands {
                 args.array(), args.offset(1), args.length(1), (int) at, args.array(), args.offset(valueAt), size));
     }
 
-    /** Replies the string behind {@code ref} or nil; false if it is none, after replying the error. */
+    /** Replies with the string at {@code ref} or nil. Returns false after replying WRONGTYPE. */
     private static boolean repliesString(Call call, int ref) {
         if (ref == MISSING) {
             call.reply().nil();
@@ -531,7 +536,7 @@ public final class StringCommands {
 
     // -- events ---------------------------------------------------------------------------------------------------
 
-    /** A key that is named twice is new once. */
+    /** A key that is named twice emits "new" only once. */
     private static void announceEachArgument(KeyspaceEvents events) {
         List<KeyChanges.Change> announced = new ArrayList<>();
         for (int i = 1; i < events.args().count(); i += 2) {

@@ -1,4 +1,4 @@
-/** Strings, and what is kept in them: numbers, bits, HyperLogLogs. */
+/** Commands on strings, and on the numbers, bitmaps and HyperLogLogs stored in them. */
 @NullMarked
 package dev.balsa.node.command.string;
 

@@ -1,8 +1,8 @@
 package dev.balsa.node.state.metadata;
 
 /**
- * What the nodes of the cluster share beside keys: part of the replicated state of its metadata group, as it was at the
- * beginning in the others. FLUSHALL leaves it alone. Immutable.
+ * The metadata that the nodes of the cluster share. It is part of the metadata group's replicated state, and keeps its
+ * initial value in the other groups. FLUSHALL does not affect it. Immutable.
  */
 public record ClusterMetadata(SharedUsers users, SharedMap map, RestartLease stopLease, ClusterSpec groups) {
     public static final ClusterMetadata NONE =

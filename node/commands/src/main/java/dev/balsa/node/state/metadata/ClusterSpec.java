@@ -10,18 +10,18 @@ import java.util.TreeMap;
 
 /**
  * The desired state of the cluster, which the metadata group replicates. The map describes the actual state. A new
- * group is listed here until it is bootstrapped, and has no slots by then. Immutable.
+ * group is listed here until it is bootstrapped, and has no slots at that point. Immutable.
  *
  * @param version counts the changes
- * @param desired 0: as many as there are
- * @param next the lowest id that no group ever had: a new group must not be taken for one that has ended
- * @param bootstrapping the ids of the nodes that found a group, by its id; never changed, for two lists would found it
- *     twice
+ * @param desired the desired number of groups; 0 keeps the current number
+ * @param next the lowest ID that no group has ever had, so that a new group is not mistaken for a removed one
+ * @param bootstrapping the node IDs of the initial members, by group ID; a list never changes, because two different
+ *     lists would bootstrap the group twice
  * @param policy the preferences for leaders and replicas; the first release cannot read a spec that has any
  */
 public record ClusterSpec(long version, int desired, int next, SortedMap<Integer, List<String>> bootstrapping,
         PlacementPolicy policy) {
-    /** The number of groups was never changed. */
+    /** The initial spec, before any change. */
     public static final ClusterSpec NONE = new ClusterSpec(0, 0, 0, new TreeMap<>(), PlacementPolicy.NONE);
 
     public ClusterSpec {
@@ -31,12 +31,12 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         bootstrapping = Collections.unmodifiableSortedMap(new TreeMap<>(bootstrapping));
     }
 
-    /** Whether nothing is left to be done. */
+    /** Returns whether no change of the number of groups is pending. */
     public boolean isDone() {
         return desired == 0 && bootstrapping.isEmpty();
     }
 
-    /** The one that follows, with another number. */
+    /** Returns the next spec, with another desired number of groups. */
     public ClusterSpec withGroupCount(int count, Collection<Integer> ids) {
         return new ClusterSpec(version + 1, count, above(ids), bootstrapping, policy);
     }
@@ -56,7 +56,7 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return new ClusterSpec(version + 1, desired, next, new TreeMap<>(), policy);
     }
 
-    /** The one that follows, where everything stays as it is. */
+    /** Returns the next spec, in which the pending change of the number of groups is canceled. */
     public ClusterSpec givenUp() {
         return new ClusterSpec(version + 1, 0, next, new TreeMap<>(), policy);
     }
@@ -74,7 +74,7 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return above;
     }
 
-    /** For {@link #of}. */
+    /** Encodes the spec for {@link #of}. */
     public byte[] toBytes() {
         List<String> words = new ArrayList<>(List.of(Long.toString(version), Integer.toString(desired),
                 Integer.toString(next)));
@@ -83,7 +83,7 @@ public record ClusterSpec(long version, int desired, int next, SortedMap<Integer
         return String.join(" ", words).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** @throws IllegalArgumentException if {@link #toBytes} has not made it */
+    /** @throws IllegalArgumentException if the bytes were not produced by {@link #toBytes} */
     public static ClusterSpec of(byte[] bytes) {
         String[] words = new String(bytes, StandardCharsets.US_ASCII).split(" ", -1);
         try {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operators' preferences for leaders and replicas, which the controllers follow. Immutable.
  *
- * @param drained ids of the nodes that are to lead nothing
- * @param leaders ids of nodes, by the groups that they are to lead
- * @param chosen the same as the balance has chosen them, by their load
- * @param spread how many nodes have a replica of each group
- * @param balance what else leaders and replicas do
+ * @param drained the IDs of the nodes that must not lead any group
+ * @param leaders the ID of the preferred leader, by group
+ * @param chosen the ID of the leader that the load balancer has chosen, by group
+ * @param spread the number of nodes that have a replica of each group
+ * @param balance the mode of automatic balancing
  */
 public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, String> leaders, SortedMap<Integer,
         String> chosen,
@@ -30,19 +30,20 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
     private static final String REPLICAS = "replicas=";
     private static final String BALANCE = "balance=";
 
-    /** Whether leaders and replicas spread over the nodes by themselves; NOW: leaders at once, and then as ON. */
+    /** The mode of automatic balancing of leaders and replicas. NOW balances leaders immediately, then acts as ON. */
     public enum Balance { ON, OFF, NOW }
 
     /**
-     * How many nodes have a replica of each group but the first one, which all have.
+     * The replication factor of all groups except the metadata group, which every node replicates.
      *
-     * @param replicas 0: all
-     * @param whole id of the node that has every group whatever the number; empty: none
+     * @param replicas 0 means all nodes
+     * @param whole the ID of the node that has a replica of every group regardless of the factor; empty if there is
+     *     none
      */
     public record Spread(int replicas, String whole) {
         public static final Spread ALL = new Spread(0, "");
 
-        /** Whether each node has every group. */
+        /** Returns whether every node has a replica of every group. */
         public boolean isAll() {
             return replicas == 0;
         }
@@ -54,33 +55,33 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         chosen = Collections.unmodifiableSortedMap(new TreeMap<>(chosen));
     }
 
-    /** The same where a node is to lead nothing, or may lead again. */
+    /** Returns a copy in which a node is drained, or no longer drained. */
     public PlacementPolicy drain(String node, boolean is) {
         TreeSet<String> changed = new TreeSet<>(drained);
         boolean _ = is ? changed.add(node) : changed.remove(node);
         return new PlacementPolicy(changed, leaders, chosen, spread, balance);
     }
 
-    /** The same where a node is to lead a group; null: whoever the cluster chooses. */
+    /** Returns a copy with the preferred leader of a group; null leaves the choice to the cluster. */
     public PlacementPolicy lead(int group, @Nullable String node) {
         TreeMap<Integer, String> changed = new TreeMap<>(leaders);
         String _ = node == null ? changed.remove(group) : changed.put(group, node);
         return new PlacementPolicy(drained, changed, chosen, spread, balance);
     }
 
-    /** The same where the balance has a node lead a group. */
+    /** Returns a copy with the load balancer's choice of leader for a group. */
     public PlacementPolicy choose(int group, String node) {
         TreeMap<Integer, String> changed = new TreeMap<>(chosen);
         changed.put(group, node);
         return new PlacementPolicy(drained, leaders, changed, spread, balance);
     }
 
-    /** The same with replicas on more or fewer nodes. */
+    /** Returns a copy with another replication factor. */
     public PlacementPolicy with(Spread other) {
         return new PlacementPolicy(drained, leaders, chosen, other, balance);
     }
 
-    /** The same with leaders and replicas that move, or do not. */
+    /** Returns a copy with another balancing mode. */
     public PlacementPolicy with(Balance other) {
         return new PlacementPolicy(drained, leaders, chosen, spread, other);
     }
@@ -107,7 +108,7 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         return String.join(" ", words());
     }
 
-    /** @param text by {@link #text}; other words are passed over */
+    /** @param text the output of {@link #text}; unknown words are ignored */
     public static PlacementPolicy of(String text) {
         PlacementPolicy policy = NONE;
         for (String word : text.split(" ", -1)) {
@@ -132,7 +133,7 @@ public record PlacementPolicy(SortedSet<String> drained, SortedMap<Integer, Stri
         return words;
     }
 
-    /** The same with one of {@link #words} more; null: it is no such word. */
+    /** Returns a copy with one of {@link #words} applied, or null if the word is not recognized. */
     @Nullable PlacementPolicy with(String word) {
         if (word.startsWith(DRAINED)) {
             return drain(word.substring(DRAINED.length()), true);

@@ -1,17 +1,17 @@
 package dev.balsa.node.state.metadata;
 
 /**
- * The map of the cluster's nodes and groups: part of the replicated state of its metadata group, absent in the others.
- * What it says is the nodes' business; FLUSHALL leaves it alone. Immutable.
+ * The encoded map of the cluster's nodes and groups. It is part of the metadata group's replicated state and absent in
+ * the other groups. The nodes interpret it; FLUSHALL does not affect it. Immutable.
  */
 public final class SharedMap {
-    /** It was never changed: each node goes by its configuration. */
+    /** The initial value, with which each node uses its own configuration. */
     public static final SharedMap NONE = new SharedMap(0, new byte[0]);
 
     private final long epoch;
     private final byte[] bytes;
 
-    /** @param bytes not changed by anyone afterwards */
+    /** @param bytes must not be modified afterwards */
     public SharedMap(long epoch, byte[] bytes) {
         this.epoch = epoch;
         this.bytes = bytes;
@@ -22,7 +22,7 @@ public final class SharedMap {
         return epoch;
     }
 
-    /** Not to be changed. */
+    /** The encoded map, which must not be modified. */
     public byte[] bytes() {
         return bytes;
     }

@@ -1,4 +1,4 @@
-/** The cluster metadata, which the first group stores. */
+/** The cluster metadata, which the metadata group stores. */
 @NullMarked
 package dev.balsa.node.state.metadata;
 
