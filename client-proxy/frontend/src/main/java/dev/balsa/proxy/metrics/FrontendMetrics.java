@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The figures of clients and commands, which nodes and proxies count alike. For Prometheus the names are those of
- * redis_exporter, so dashboards and alerts for Redis go on. Stateless.
+ * The client and command metrics that nodes and proxies share. The Prometheus names are those of redis_exporter, so
+ * existing Redis dashboards and alerts keep working. Stateless.
  */
 public final class FrontendMetrics {
-    /** Error codes with a series of their own. Scripts make up others, which are counted together. */
+    /** Error codes that get their own series. Scripts can return arbitrary codes, which share one series. */
     private static final Set<String> ERRORS = Set.of(
             "ASK", "BUSY", "BUSYGROUP", "BUSYKEY", "CLUSTERDOWN", "CROSSSLOT", "DENIED", "ERR", "EXECABORT",
             "INVALIDOBJ", "LOADING", "MASTERDOWN", "MISCONF", "MOVED", "NOAUTH", "NOGROUP", "NOPERM", "NOPROTO",
@@ -27,62 +27,68 @@ public final class FrontendMetrics {
             "WRONGPASS", "WRONGTYPE");
 
     private static final List<Metric<CommandStat>> COMMANDS = List.of(
-            command("calls").number(CommandStat::calls).counter("redis_commands_total", "Calls of a command."),
+            command("calls").number(CommandStat::calls).counter("redis_commands_total", "Number of calls, by command."),
             command("usec").number(FrontendMetrics::micros),
             counter("redis_commands_duration_seconds_total",
-                    "Time from the arrival of requests to their replies, with the way through the log.",
+                    "Total time from request arrival to reply, including replication, in seconds, by command.",
                     command -> command.nanos() / 1e9),
             command("usec_per_call").decimal("%.2f",
                     command -> command.calls() == 0 ? 0 : (double) micros(command) / command.calls()),
             command("rejected_calls").number(CommandStat::rejected)
-                    .counter("redis_commands_rejected_calls_total", "Requests refused before they were tried."),
+                    .counter("redis_commands_rejected_calls_total",
+                            "Number of calls rejected before execution, by command."),
             command("failed_calls").number(CommandStat::failed)
-                    .counter("redis_commands_failed_calls_total", "Requests answered with an error."));
+                    .counter("redis_commands_failed_calls_total",
+                            "Number of calls that failed with an error reply, by command."));
 
     public static final List<Metric<Frontend>> ALL = List.of(
             info("Clients", "connected_clients").number(frontend -> frontend.clients().count())
-                    .gauge("redis_connected_clients", "Client connections now."),
+                    .gauge("redis_connected_clients", "Number of open client connections."),
             info("Clients", "blocked_clients").number(frontend -> frontend.clients().blocked())
-                    .gauge("redis_blocked_clients", "Clients that wait in a blocking command."),
+                    .gauge("redis_blocked_clients", "Number of clients waiting in a blocking command."),
             info("Clients", "tracking_clients").number(frontend -> frontend.invalidations().clients())
-                    .gauge("redis_tracking_clients", "Clients that keep copies of values."),
+                    .gauge("redis_tracking_clients", "Number of clients with client-side caching (CLIENT TRACKING)."),
             info("Clients", "total_blocking_keys").number(frontend -> frontend.clients().blockingKeys(false))
-                    .gauge("redis_total_blocking_keys", "Keys that clients wait for."),
+                    .gauge("redis_total_blocking_keys", "Number of keys on which clients are blocked."),
             info("Clients", "total_blocking_keys_on_nokey").number(frontend -> frontend.clients().blockingKeys(true))
-                    .gauge("redis_total_blocking_keys_on_nokey", "Those whose end ends the waiting, too."),
+                    .gauge("redis_total_blocking_keys_on_nokey",
+                            "Number of keys with blocked clients that are unblocked when the key is deleted."),
             info("Clients", "maxclients").number(frontend -> frontend.settings().maxclients())
-                    .gauge("redis_max_clients", "maxclients."),
-            gauge("redis_config_maxclients", "maxclients, by its other name.", frontend ->
+                    .gauge("redis_max_clients", "Maximum number of client connections (maxclients)."),
+            gauge("redis_config_maxclients",
+                    "Maximum number of client connections; same as redis_max_clients.", frontend ->
                     frontend.settings().maxclients()),
             info("Stats", "pubsub_channels").number(frontend -> frontend.channels().names(ChannelKind.CHANNEL))
-                    .gauge("redis_pubsub_channels", "Channels with a subscriber here."),
+                    .gauge("redis_pubsub_channels", "Number of Pub/Sub channels with subscribers on this process."),
             info("Stats", "pubsub_patterns").number(frontend -> frontend.channels().names(ChannelKind.PATTERN))
-                    .gauge("redis_pubsub_patterns", "Patterns with a subscriber here."),
+                    .gauge("redis_pubsub_patterns", "Number of Pub/Sub patterns with subscribers on this process."),
             info("Stats", "pubsubshard_channels").number(frontend -> frontend.channels().names(ChannelKind.SHARD))
-                    .gauge("redis_pubsubshard_channels", "Shard channels with a subscriber here."),
+                    .gauge("redis_pubsubshard_channels", "Number of shard channels with subscribers on this process."),
             info("Stats", "total_connections_received").number(frontend -> frontend.stats().connectionsReceived())
-                    .counter("redis_connections_received_total", "Connections accepted."),
+                    .counter("redis_connections_received_total", "Number of client connections accepted."),
             info("Stats", "rejected_connections").number(frontend -> frontend.stats().connectionsRejected())
-                    .counter("redis_rejected_connections_total", "Connections refused because of maxclients."),
+                    .counter("redis_rejected_connections_total",
+                            "Number of connections rejected because of maxclients."),
             info("Stats", "evicted_clients").number(frontend -> frontend.stats().evictedClients())
-                    .counter("redis_evicted_clients_total", "Connections closed because of maxmemory-clients."),
+                    .counter("redis_evicted_clients_total",
+                            "Number of clients disconnected because of maxmemory-clients."),
             counter("redis_client_output_buffer_limit_disconnections_total",
-                    "Connections closed because they did not take their replies.",
+                    "Number of clients disconnected for exceeding an output buffer limit.",
                     frontend -> frontend.stats().outputLimitDisconnections()),
             info("Stats", "total_commands_processed").number(frontend -> frontend.stats().commandsProcessed())
-                    .counter("redis_commands_processed_total", "Commands processed."),
+                    .counter("redis_commands_processed_total", "Number of commands processed."),
             info("Stats", "total_net_input_bytes").number(frontend -> frontend.stats().netInputBytes())
                     .counter("redis_net_input_bytes_total", "Bytes read from clients."),
             info("Stats", "total_net_output_bytes").number(frontend -> frontend.stats().netOutputBytes())
                     .counter("redis_net_output_bytes_total", "Bytes written to clients."),
             info("Stats", "total_reads_processed").number(frontend -> frontend.stats().reads())
-                    .counter("redis_total_reads_processed", "How often data was read from clients."),
+                    .counter("redis_total_reads_processed", "Number of socket reads from clients."),
             info("Stats", "total_writes_processed").number(frontend -> frontend.stats().writes())
-                    .counter("redis_total_writes_processed", "How often data was written to clients."),
-            denied("auth", Denial.Reason.AUTH, "Logins that failed."),
-            denied("cmd", Denial.Reason.COMMAND, "Commands that their user may not run."),
-            denied("key", Denial.Reason.KEY, "Commands with a key that their user may not use."),
-            denied("channel", Denial.Reason.CHANNEL, "Commands with a channel that their user may not use."),
+                    .counter("redis_total_writes_processed", "Number of socket writes to clients."),
+            denied("auth", Denial.Reason.AUTH, "Number of failed authentication attempts."),
+            denied("cmd", Denial.Reason.COMMAND, "Number of commands denied by ACL command permissions."),
+            denied("key", Denial.Reason.KEY, "Number of commands denied by ACL key permissions."),
+            denied("channel", Denial.Reason.CHANNEL, "Number of commands denied by ACL channel permissions."),
             info("Stats", "tracking_total_keys").number(frontend -> frontend.invalidations().keys()),
             info("Stats", "tracking_total_items").number(frontend -> frontend.invalidations().items()),
             info("Stats", "tracking_total_prefixes").number(frontend -> frontend.invalidations().prefixes()),
@@ -92,9 +98,9 @@ public final class FrontendMetrics {
             info("Errorstats", "errorstat_").written(frontend -> frontend.stats().errorStats(), (errors, text) ->
                     errors.forEach(
                             (code, count) -> text.line("errorstat_" + code, line -> line.field("count", count)))),
-            counters("redis_errors_total", "Error replies by their first word.", (frontend, text) ->
+            counters("redis_errors_total", "Number of error replies, by error code.", (frontend, text) ->
                     known(frontend.stats().errorStats()).forEach((code, count) -> text.sample(count, "err", code))),
-            histogram("balsa_request_seconds", "Time from the arrival of requests to their replies.",
+            histogram("balsa_request_seconds", "Time from request arrival to reply, in seconds.",
                     frontend -> frontend.stats().requestTimes()));
 
     private FrontendMetrics() {}

@@ -7,11 +7,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What INFO calls a {@link Metric}; how the value is written there follows, and then, for Prometheus, {@code gauge} or
- * {@code counter}. Immutable.
+ * The INFO name of a {@link Metric}, and the first step in building one. The next call selects the INFO format, and
+ * {@code gauge} or {@code counter} then adds the Prometheus name. Immutable.
  *
- * @param section its title; empty: a part of a line, see {@link #each}
- * @param status what BALSA STATUS calls it; empty: it has none
+ * @param section the section title; empty for a field within a line, see {@link #each}
+ * @param status the field name in BALSA STATUS; empty if there is none
  */
 public record InfoName<S>(String section, String field, String status) {
     public InfoName(String section, String field) {
@@ -22,12 +22,12 @@ public record InfoName<S>(String section, String field, String status) {
         return new InfoName<>("", "");
     }
 
-    /** Without a decimal point. */
+    /** Formats the value as an integer. */
     public Metric<S> number(Function<S, ? extends @Nullable Number> value) {
         return written(value, (now, text) -> text.field(field, now.longValue()));
     }
 
-    /** With a second line for people. */
+    /** Formats the value in bytes, and adds a human-readable line. */
     public Metric<S> bytes(Function<S, ? extends @Nullable Number> value) {
         return written(value, (now, text) -> text.bytes(field, now.longValue()));
     }
@@ -38,12 +38,12 @@ public record InfoName<S>(String section, String field, String status) {
                 (now, text) -> text.field(field, String.format(Locale.ROOT, format, now.doubleValue())));
     }
 
-    /** True is 1 and false is 0. */
+    /** Formats true as 1 and false as 0. */
     public Metric<S> flag(Function<S, @Nullable Boolean> value) {
         return word("1", "0", value);
     }
 
-    /** A word for true and one for false; Prometheus has 1 and 0. */
+    /** Formats true and false as the given words; Prometheus gets 1 and 0. */
     public Metric<S> word(String yes, String no, Function<S, @Nullable Boolean> value) {
         return written(value, (now, text) -> text.field(field, now ? yes : no));
     }
@@ -52,7 +52,7 @@ public record InfoName<S>(String section, String field, String status) {
         return written(value, (now, text) -> text.field(field, now));
     }
 
-    /** Lines as {@code form} writes them. */
+    /** Formats the value with {@code form}, which may write several lines. */
     public <V> Metric<S> written(Function<S, ? extends @Nullable V> value, BiConsumer<V, InfoText> form) {
         return new Metric<>(this, value, (source, text) -> {
             V now = value.apply(source);
@@ -67,17 +67,17 @@ public record InfoName<S>(String section, String field, String status) {
     }
 
     /**
-     * A line for each of several things, such as commands, with the figures that each has. For Prometheus each figure
-     * is a family, and the things have a label.
+     * Writes one line of metrics for each item, such as a command. For Prometheus each metric is a family, and a label
+     * identifies the item.
      *
-     * @param name of one, which ends the line's name and is the label's value
+     * @param name returns an item's name, which is the suffix of the line's name and the value of the label
      */
     public <T> Metric<S> each(Function<S, List<T>> all, String label, Function<T, String> name,
             List<Metric<T>> figures) {
         return each(all, label, name, figures, figures);
     }
 
-    /** @param line the figures in the order that the line has them in */
+    /** @param line the metrics in the order in which they appear in the line */
     public <T> Metric<S> each(Function<S, List<T>> all, String label, Function<T, String> name,
             List<Metric<T>> figures, List<Metric<T>> line) {
         return new Metric<>(this, all,

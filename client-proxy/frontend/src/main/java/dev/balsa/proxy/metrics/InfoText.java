@@ -3,7 +3,7 @@ package dev.balsa.proxy.metrics;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Lines of INFO. Owned by one thread. */
+/** Builds the text of an INFO reply. Owned by one thread. */
 public final class InfoText {
     private static final String LINE_END = "\r\n";
 
@@ -29,12 +29,14 @@ public final class InfoText {
         return this;
     }
 
-    /** Bytes, then the same for people: {@code used_memory:941016}, {@code used_memory_human:918.96K}. */
+    /**
+     * Writes a size in bytes and in human-readable form: {@code used_memory:941016}, {@code used_memory_human:918.96K}.
+     */
     InfoText bytes(String name, long value) {
         return field(name, value).field(name + "_human", human(value));
     }
 
-    /** One line with several fields: {@code db0:keys=1,expires=0}. */
+    /** Writes one line with several fields: {@code db0:keys=1,expires=0}. */
     public InfoText line(String name, Consumer<InfoText> fields) {
         text.append(name).append(':');
         int empty = text.length();

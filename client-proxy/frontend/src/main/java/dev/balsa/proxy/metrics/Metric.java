@@ -6,10 +6,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row in a table of figures: what INFO and Prometheus call it, and where it is read. Some have only one of both
- * names. A value that is null is left out. Immutable.
+ * The definition of a metric: its INFO name, its Prometheus name, and the function that reads it. Either name may be
+ * absent. A null value is omitted. Immutable.
  *
- * @param <S> what it is read from: a frontend, a node, a group
+ * @param <S> the source of the value: a frontend, a node or a group
  */
 public final class Metric<S> {
     private final InfoName<S> name;
@@ -18,7 +18,7 @@ public final class Metric<S> {
     private final @Nullable Family family;
     private final BiConsumer<S, MetricsText> metrics;
 
-    /** What Prometheus is told of figures before their values. */
+    /** The metadata that precedes the samples of a Prometheus metric family. */
     record Family(String type, String name, String help) {}
 
     Metric(InfoName<S> name, Function<S, ? extends @Nullable Object> value, BiConsumer<S, InfoText> info,
@@ -30,32 +30,32 @@ public final class Metric<S> {
         this.metrics = metrics;
     }
 
-    /** One for Prometheus alone, that goes up and down. The value is a number or true, which is 1, or false. */
+    /** Returns a Prometheus-only gauge. The value is a number or a boolean (1 or 0). */
     public static <S> Metric<S> gauge(String name, String help, Function<S, ? extends @Nullable Object> value) {
         return InfoName.<S>none().read(value).gauge(name, help);
     }
 
-    /** One for Prometheus alone, that only grows, until the process ends or is told to forget. */
+    /** Returns a Prometheus-only counter. It increases until the process exits or the statistics are reset. */
     public static <S> Metric<S> counter(String name, String help, Function<S, ? extends @Nullable Object> value) {
         return InfoName.<S>none().read(value).counter(name, help);
     }
 
-    /** Durations for Prometheus, in seconds. */
+    /** Returns a Prometheus-only histogram of durations in seconds. */
     public static <S> Metric<S> histogram(String name, String help, Function<S, LatencyBuckets> value) {
         return InfoName.<S>none().read(value).called(new Family("histogram", name, help));
     }
 
-    /** Several of one name for Prometheus, with labels: {@code samples} writes them. */
+    /** Returns a Prometheus family of labelled gauges, which {@code samples} writes. */
     public static <S> Metric<S> gauges(String name, String help, BiConsumer<S, MetricsText> samples) {
         return labelled(new Family("gauge", name, help), samples);
     }
 
-    /** As {@link #gauges}, of figures that only grow. */
+    /** Like {@link #gauges}, for counters. */
     public static <S> Metric<S> counters(String name, String help, BiConsumer<S, MetricsText> samples) {
         return labelled(new Family("counter", name, help), samples);
     }
 
-    /** As {@link #gauges}, of durations. */
+    /** Like {@link #gauges}, for histograms of durations. */
     public static <S> Metric<S> histograms(String name, String help, BiConsumer<S, MetricsText> samples) {
         return labelled(new Family("histogram", name, help), samples);
     }
@@ -65,12 +65,12 @@ public final class Metric<S> {
                 (source, text) -> samples.accept(source, text.begin(family)));
     }
 
-    /** What Prometheus calls it, too: it goes up and down. */
+    /** Returns this metric, also exported to Prometheus as a gauge. */
     public Metric<S> gauge(String metric, String help) {
         return called(new Family("gauge", metric, help));
     }
 
-    /** What Prometheus calls it, too: it only grows. */
+    /** Returns this metric, also exported to Prometheus as a counter. */
     public Metric<S> counter(String metric, String help) {
         return called(new Family("counter", metric, help));
     }
@@ -84,7 +84,7 @@ public final class Metric<S> {
         });
     }
 
-    /** The same figure for whoever has a source of it. */
+    /** Adapts this metric to another type of source. */
     public <R> Metric<R> from(Function<R, S> source) {
         return new Metric<>(new InfoName<>(name.section(), name.field(), name.status()),
                 other -> value.apply(source.apply(other)),
@@ -96,24 +96,24 @@ public final class Metric<S> {
         return name;
     }
 
-    /** Null: there is none now. */
+    /** Returns the current value, or null if there is none. */
     public @Nullable Object value(S source) {
         return value.apply(source);
     }
 
-    /** Its value as INFO writes it. */
+    /** Returns the value as INFO formats it. */
     public String text(S source) {
         InfoText text = new InfoText();
         info.accept(source, text);
         return text.toString().substring(name.field().length() + 1).stripTrailing();
     }
 
-    /** Writes its lines for INFO, if it has a name there. */
+    /** Writes the INFO lines, if the metric has an INFO name. */
     public void info(S source, InfoText text) {
         info.accept(source, text);
     }
 
-    /** Writes its families for Prometheus, if it has a name there. */
+    /** Writes the Prometheus families, if the metric has a Prometheus name. */
     public void metrics(S source, MetricsText text) {
         metrics.accept(source, text);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Figures as Prometheus reads them (text format 0.0.4). A family is named first and its samples follow. Owned by one
+ * Builds the Prometheus text exposition format (0.0.4). The header of a family precedes its samples. Owned by one
  * thread.
  */
 public final class MetricsText {
@@ -27,12 +27,12 @@ public final class MetricsText {
         return this;
     }
 
-    /** A table of figures. */
+    /** Writes all metrics of a table. */
     public <S> void all(List<Metric<S>> table, S source) {
         table.forEach(figure -> figure.metrics(source, this));
     }
 
-    /** A family for each of the figures that several things have. */
+    /** Writes one family for each metric, with one sample for each item. */
     public <T> void each(List<Metric<T>> table, List<T> things, Function<T, String[]> labels) {
         for (Metric<T> figure : table) {
             Metric.Family next = figure.family();
@@ -48,7 +48,7 @@ public final class MetricsText {
         }
     }
 
-    /** @param value a number, a truth, or durations */
+    /** @param value a number, a boolean or a histogram */
     MetricsText value(Object value, String... labels) {
         return switch (value) {
             case Number number -> sample(number, labels);
@@ -59,15 +59,16 @@ public final class MetricsText {
     }
 
     /**
-     * One figure of the family.
+     * Writes one sample of the current family.
      *
-     * @param labels name and value in turn. Nobody outside may make up values: each one is a series of its own for ever
+     * @param labels alternating names and values. Values must not come from clients, because each distinct value
+     *     creates a permanent series
      */
     public MetricsText sample(Number value, String... labels) {
         return sample("", value, labels);
     }
 
-    /** One histogram of the family, in twelve buckets from 50 µs to 10 s. */
+    /** Writes one histogram of the current family, in twelve buckets from 50 µs to 10 s. */
     public MetricsText histogram(LatencyBuckets durations, String... labels) {
         String[] bounded = Arrays.copyOf(labels, labels.length + 2);
         bounded[labels.length] = "le";

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Directives on a command line, read as redis-server 7.2 reads them: {@code --port 7000}, {@code "--save 60 1"} in one
- * word, and {@code --save} by itself for never. What stands behind a name is its value, even if it begins with dashes.
- * Functions.
+ * Parses directives on a command line as redis-server 7.2 does: {@code --port 7000}, {@code "--save 60 1"} as one
+ * argument, and {@code --save} without a value to disable saving. The argument after a name is its value, even if it
+ * begins with dashes. Stateless.
  */
 public final class Arguments {
     private static final String SOURCE = "command line";
@@ -17,7 +17,7 @@ public final class Arguments {
 
     private Arguments() {}
 
-    /** Every directive, with those of files that one includes. */
+    /** Returns all directives, including those of included files. */
     public static List<Directive> parse(List<String> words) {
         List<Directive> directives = new ArrayList<>();
         int i = 0;
@@ -43,13 +43,13 @@ public final class Arguments {
         return new Includes().follow(directives);
     }
 
-    /** The words of the first word of a directive: more than its name, if the value stands in the same. */
+    /** Splits the first argument of a directive, which may contain the value as well as the name. */
     private static List<String> begun(String word, int at) {
         if (!word.startsWith(MARK)) {
             if (word.startsWith("-") || word.isBlank()) {
                 throw unexpected(at);
             }
-            // Redis takes 'redis.conf loglevel verbose', too.
+            // Redis also accepts 'redis.conf loglevel verbose'.
             return List.of(word);
         }
         List<String> words;
@@ -68,12 +68,12 @@ public final class Arguments {
         return line.getFirst().equalsIgnoreCase("save");
     }
 
-    /** Scripts that have no points to give write {@code --save --port 7000}. */
+    /** Scripts with an empty list of save points produce {@code --save --port 7000}. */
     private static boolean isSaveAlone(List<String> line, String next) {
         return isSave(line) && next.startsWith(MARK);
     }
 
-    /** The word is not shown: it may be the rest of a password with a blank. */
+    /** The message omits the argument, which may be the rest of a password that contains a space. */
     private static ConfigException unexpected(int at) {
         return new ConfigException(SOURCE + ":" + at + ": expected a directive such as --port");
     }

@@ -5,29 +5,29 @@ import java.util.List;
 
 /** The addresses of a {@code bind} line. Pure functions. */
 public final class Bind {
-    /** Without the line: all there are, as with Redis. */
+    /** The default: all addresses, as in Redis. */
     public static final String EVERYWHERE = "* -::*";
-    /** This machine alone. */
+    /** The loopback addresses only. */
     public static final String LOOPBACK = "127.0.0.1 -::1";
 
     private Bind() {}
 
-    /** Whether only this machine can connect. */
+    /** Returns whether all addresses are loopback addresses. */
     public static boolean isLoopback(List<String> addresses) {
         return addresses.stream().allMatch(address -> isLoopback(name(address)));
     }
 
-    /** Whether an address, or the name of a host, is this machine's to itself. */
+    /** Returns whether an address or host name denotes the loopback interface. */
     public static boolean isLoopback(String host) {
         return host.matches("127(\\.[0-9]{1,3}){3}|::1|localhost");
     }
 
-    /** Whether it may be left out if it is not there: the leading minus. */
+    /** Returns whether the address has a leading minus, which means that it is skipped if unavailable. */
     public static boolean isOptional(String address) {
         return address.startsWith("-");
     }
 
-    /** Where to listen. */
+    /** Returns the socket address to listen on. */
     public static InetSocketAddress at(String address, int port) {
         String name = name(address);
         return new InetSocketAddress(switch (name) {

@@ -1,10 +1,10 @@
 package dev.balsa.proxy.config;
 
-/** A directive's value after its check. */
+/** The result of validating a directive's value. */
 public sealed interface Checked {
-    /** The value in the one form that CONFIG GET shows and the accessors read. */
+    /** The value in canonical form, which CONFIG GET shows and the accessors parse. */
     record Good(String text) implements Checked {}
 
-    /** Why it is refused, in Redis' words where Redis has words. */
+    /** The reason for the rejection, in Redis' wording where there is one. */
     record Bad(String reason) implements Checked {}
 }

@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Configuration in redis.conf's syntax: a directive and its values on a line, separated by blanks; lines that begin
- * with {@code #} and empty lines say nothing. A value in double quotes may hold {@code \n \r \t \b \a \xHH} and a
+ * Parses the syntax of redis.conf: each line has a directive and its values, separated by whitespace; empty lines and
+ * lines that begin with {@code #} are ignored. A value in double quotes may contain {@code \n \r \t \b \a \xHH} and a
  * backslash before any other character; in single quotes only {@code \'} is special.
  *
- * <p>Stateless. What a directive means is the caller's: it reports a wrong one by {@link Directive#error}, which names
- * the file and the line.
+ * <p>Stateless. The caller interprets the directives and reports an invalid one with {@link Directive#error}, which
+ * names the file and the line.
  */
 public final class ConfigFile {
     private ConfigFile() {}
 
-    /** Whether no error, no log and no monitor may show what a directive says; the name in lower case. */
+    /** Returns whether a directive's value must be hidden in errors, logs and MONITOR. The name is in lower case. */
     public static boolean isSecret(String name) {
         return name.endsWith("pass") || name.endsWith("auth") || name.endsWith("secret") || name.endsWith("user");
     }
 
-    /** A configuration that cannot be used; the message begins with where. */
+    /** An invalid configuration. The message begins with the location of the error. */
     public static final class ConfigException extends RuntimeException {
         public ConfigException(String message) {
             super(message);
@@ -36,27 +36,27 @@ public final class ConfigFile {
      *
      * @param name in lower case
      * @param source file name, or {@code command line}
-     * @param line from 1 on; on a command line the position of the argument
+     * @param line starts at 1; on a command line, the position of the argument
      */
     public record Directive(String name, List<String> values, String source, int line) {
-        /** What is wrong with this directive, to be thrown. */
+        /** Returns an exception that reports an error at this line. */
         public ConfigException error(String what) {
             return new ConfigException(source + ":" + line + ": " + what);
         }
 
-        /** Complains that nobody knows this directive. */
+        /** Returns an exception that reports this directive as unknown. */
         public ConfigException unknown() {
             return error("unknown directive '" + shownName() + "'");
         }
 
-        /** The name; of {@code requirepass=secret} only what stands before the password. */
+        /** Returns the name for display; for {@code requirepass=secret}, only the part before the password. */
         public String shownName() {
             return name.replaceFirst("[^a-z0-9_-].*", "...");
         }
 
-        /** Name and values, for errors; passwords are left out. */
+        /** Returns the name and values for error messages, without passwords. */
         public String shown() {
-            // The new name of a command is known to those who may use it.
+            // The new name of a renamed command is a secret.
             int open = name.equals("rename-command") ? Math.min(1, values.size()) : isSecret(name) ? 0 : values.size();
             List<String> words = new ArrayList<>(List.of(shownName()));
             values.subList(0, open).forEach(value -> words.add(value.isEmpty() ? "\"\"" : value));
@@ -86,13 +86,13 @@ public final class ConfigFile {
             };
         }
 
-        /** The only value, a whole number from {@code min} to {@code max}, both inclusive. */
+        /** The only value, an integer from {@code min} to {@code max}, both inclusive. */
         public long number(long min, long max) {
             long number;
             try {
                 number = Long.parseLong(value());
             } catch (NumberFormatException _) {
-                throw error("'" + name + "' must be a whole number, not '" + value() + "'");
+                throw error("'" + name + "' must be an integer, not '" + value() + "'");
             }
             if (number < min || number > max) {
                 throw error("'" + name + "' must be between " + min + " and " + max + ", not " + number);
@@ -110,12 +110,12 @@ public final class ConfigFile {
         }
     }
 
-    /** Reads a file, and those that it includes. */
+    /** Reads a file and the files that it includes. */
     public static List<Directive> read(Path file) {
         return new Includes().read(file);
     }
 
-    /** Reads what comes from elsewhere, such as standard input. */
+    /** Reads a stream, such as standard input. */
     public static List<Directive> read(InputStream in, String source) {
         try {
             return new Includes().follow(parse(Includes.text(in, source), source));
@@ -124,7 +124,7 @@ public final class ConfigFile {
         }
     }
 
-    /** Reads text; {@code source} is what errors call it. */
+    /** Parses text; {@code source} is its name in error messages. */
     public static List<Directive> parse(String text, String source) {
         List<Directive> directives = new ArrayList<>();
         List<String> lines = text.lines().toList();
@@ -155,7 +155,7 @@ public final class ConfigFile {
 
     /** Splits a line into words, taking quotes into account. */
     public static List<String> split(String line) {
-        // Byte by byte: what is written as \xc3\xbc is one letter.
+        // Parse bytes rather than characters, so that \xc3\xbc decodes to one character.
         String bytes = ConfigText.latin(line);
         List<String> words = new ArrayList<>();
         int[] at = {0};
@@ -179,7 +179,7 @@ public final class ConfigFile {
                 at[0] = i + 1;
                 i = quoted(line, at, c, word);
                 if (i < line.length() && !isBlank(line.charAt(i))) {
-                    throw new ConfigException("a blank must follow the closing quote");
+                    throw new ConfigException("closing quote must be followed by a space");
                 }
                 break;
             }
@@ -190,7 +190,7 @@ public final class ConfigFile {
         return word.toString();
     }
 
-    /** Reads up to the closing quote; returns the position behind it. */
+    /** Reads up to the closing quote, and returns the position after it. */
     private static int quoted(String line, int[] at, char quote, StringBuilder word) {
         int i = at[0];
         while (i < line.length()) {
@@ -216,7 +216,7 @@ public final class ConfigFile {
         throw new ConfigException("unbalanced quotes");
     }
 
-    /** A value as it must be written to be read back: in double quotes if it needs them. For CONFIG REWRITE. */
+    /** Returns the value in a form that parses back to it, in double quotes if necessary. For CONFIG REWRITE. */
     public static String quote(String value) {
         boolean plain = !value.isEmpty() && value.charAt(0) != '#';
         for (int i = 0; i < value.length() && plain; i++) {
@@ -247,9 +247,10 @@ public final class ConfigFile {
     }
 
     /**
-     * A number of bytes: {@code 100}, {@code 1k} = 1000, {@code 1kb} = 1024, likewise m, mb, g, gb, whatever the case.
+     * Parses a size in bytes: {@code 100}, {@code 1k} = 1000, {@code 1kb} = 1024, likewise m, mb, g and gb. Units are
+     * case-insensitive.
      *
-     * @throws NumberFormatException if it is none, negative or too large
+     * @throws NumberFormatException if the size is malformed, negative or too large
      */
     public static long parseBytes(String text) {
         String lower = text.toLowerCase(Locale.ROOT);

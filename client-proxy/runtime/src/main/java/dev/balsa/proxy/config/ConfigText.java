@@ -7,9 +7,9 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Bytes of a configuration as text, and text as those bytes again. UTF-8 is read as such. A byte that is no part of it,
- * of a password in Latin-1 say, is kept as half a surrogate pair, which no text has by itself: Redis, too, takes bytes
- * as they are. Functions.
+ * Converts losslessly between the bytes of a configuration and text. Valid UTF-8 is decoded. Any other byte, for
+ * example of a Latin-1 password, becomes an unpaired surrogate, which valid text never contains. Redis also treats
+ * values as raw bytes. Stateless.
  */
 public final class ConfigText {
     private static final char KEPT = 0xDC00;
@@ -17,7 +17,7 @@ public final class ConfigText {
 
     private ConfigText() {}
 
-    /** What some bytes say. */
+    /** Decodes bytes. */
     public static String of(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -33,10 +33,7 @@ public final class ConfigText {
         }
     }
 
-    /**
-     * What a file says, whatever editor wrote it: a mark at its beginning is none of it, and files of Windows may have
-     * two bytes a letter.
-     */
+    /** Decodes a file. Drops a byte order mark, and detects UTF-16, which some Windows editors write. */
     static String ofFile(byte[] bytes) {
         if (bytes.length >= 2) {
             int first = (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
@@ -52,7 +49,7 @@ public final class ConfigText {
         return marked ? text.substring(1) : text;
     }
 
-    /** The bytes that a text was made of. */
+    /** Returns the bytes from which the text was decoded. */
     public static byte[] bytes(String text) {
         if (text.chars().noneMatch(letter -> letter >> 8 == KEPT >> 8)) {
             return text.getBytes(StandardCharsets.UTF_8);
@@ -70,12 +67,12 @@ public final class ConfigText {
         return bytes;
     }
 
-    /** Those bytes, a letter each: the form that rules of users have. */
+    /** Returns the original bytes as Latin-1, one character per byte, which is the form of ACL rules. */
     public static String latin(String text) {
         return new String(bytes(text), StandardCharsets.ISO_8859_1);
     }
 
-    /** The text of which {@link #latin} made this. */
+    /** The inverse of {@link #latin}. */
     static String ofLatin(String latin) {
         return of(latin.getBytes(StandardCharsets.ISO_8859_1));
     }

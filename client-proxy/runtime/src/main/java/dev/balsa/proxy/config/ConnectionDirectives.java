@@ -8,43 +8,51 @@ import dev.balsa.proxy.config.Kind.Whole;
 import dev.balsa.proxy.config.Kind.Words;
 import java.util.List;
 
-/** What nodes and proxies do with connections alike, each with those of its own clients. Stateless. */
+/**
+ * The directives for client connections that nodes and proxies share. Each process applies them to its own clients.
+ * Stateless.
+ */
 public final class ConnectionDirectives {
-    /** Redis' rows, and those of the port for probes, metrics and the console, 0 = closed. */
+    /** The directives for client connections and for the HTTP port (probes, metrics and the console). */
     public static final List<Directive> ALL = List.of(
             live("protected-mode", new Flag(), "yes",
-                    "Refuses other machines while the default user has no password. A bind line with outside "
-                    + "addresses turns it off."),
+                    "Reject remote clients while the default user has no password. Defaults to no if bind names a"
+                            + " non-loopback address."),
             live("tcp-keepalive", new Whole(0, Integer.MAX_VALUE), "300",
-                    "Seconds after which a silent connection is probed; 0: never."),
+                    "Idle time in seconds before TCP keepalive probes are sent to a client; 0 disables them."),
             live("write-recovery-timeout-millis", new Whole(0, 3_600_000), "10000",
-                    "How long a write whose leader is lost waits for the next one to say what became of it, or to take "
-                    + "it; 0: its connection is closed.").formerly("resume-writes-millis"),
+                    "Maximum time in milliseconds that an in-flight write waits, after its leader fails, for the new"
+                            + " leader to report its outcome or execute it. The client's connection is then closed; 0"
+                            + " closes it immediately.").formerly("resume-writes-millis"),
             live("cross-group-commands", new Flag(), "yes",
-                    "Whether commands, transactions and scripts run whose keys belong to several groups; no: they "
-                    + "answer CROSSSLOT.").formerly("commands-span-groups"),
+                    "Allow commands, transactions and scripts whose keys belong to several groups. With no, they fail"
+                            + " with CROSSSLOT.").formerly("commands-span-groups"),
             live("cross-group-max-bytes", new Kind.Bytes(0, 1 << 30), "67108864",
-                    "The most bytes of values that go from group to group for such a command; at most a 32nd of the "
-                    + "heap.").formerly("loan-max-bytes"),
+                    "Maximum size in bytes of the values that one cross-group command transfers between groups. The"
+                            + " effective limit is the smaller of this value and 1/32 of the heap, which is 32 MB with"
+                            + " the default heap.").formerly("loan-max-bytes"),
             live("cross-group-atomicity", new Kind.Choice(List.of("split", "atomic")), "split",
-                    "Whether MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL are atomic in each group, which is "
-                    + "faster, or as a whole.").formerly("several-groups"),
-            start("http-port", new Whole(0, 65_535), "0", "Port for probes, metrics and the console; 0: closed."),
-            start("http-bind", new Words(), "127.0.0.1", "Addresses of http-port."),
-            start("http-tls", new Flag(), "no", "Whether http-port speaks TLS, with the certificates below."),
+                    "Atomicity of MGET, EXISTS, DEL, UNLINK, TOUCH, FLUSHDB and FLUSHALL across groups: split is"
+                            + " atomic within each group and faster; atomic is atomic across all groups.")
+                    .formerly("several-groups"),
+            start("http-port", new Whole(0, 65_535), "0",
+                    "HTTP port for health probes, metrics and the web console; 0 disables it."),
+            start("http-bind", new Words(), "127.0.0.1", "Addresses on which http-port listens."),
+            start("http-tls", new Flag(), "no", "Serve HTTPS on http-port, with the certificate in tls-cert-file."),
             start("http-allow-plaintext-auth", new Flag(), "no",
-                    "Whether the console takes passwords in the clear from other machines: for those who have a proxy "
-                    + "in front that speaks TLS.").formerly("http-plain"),
+                    "Allow remote console logins over plaintext HTTP. Enable this only behind a proxy that terminates"
+                            + " TLS.").formerly("http-plain"),
             start("http-hosts", new Words(), "",
-                    "Names by which browsers may open the console, beside localhost and IP addresses."));
+                    "Host names under which browsers may open the console, in addition to localhost and IP addresses."
+                            + " Other names are rejected to prevent DNS rebinding."));
 
     private ConnectionDirectives() {}
 
     /**
-     * What {@code protected-mode} is when nobody says it. Whoever names addresses that others can reach has decided who
-     * may connect: it was so before there was a protected mode.
+     * Returns the default of {@code protected-mode}. An explicit bind to a non-loopback address disables it, for
+     * compatibility with configurations of releases without protected mode.
      *
-     * @param bind the addresses of the line; empty: there is none
+     * @param bind the addresses of the {@code bind} line; empty if there is no such line
      */
     public static String protectedMode(List<String> bind) {
         return Bind.isLoopback(bind) ? "yes" : "no";

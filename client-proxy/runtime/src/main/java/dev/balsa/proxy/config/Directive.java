@@ -3,11 +3,11 @@ package dev.balsa.proxy.config;
 import java.util.List;
 
 /**
- * A row of a table of directives. Immutable.
+ * The definition of a directive. Immutable.
  *
- * @param initial the value when the file does not name it, in the form that CONFIG GET shows
- * @param effect what a value does
- * @param settable whether CONFIG SET takes another one
+ * @param initial the default value, in the form that CONFIG GET shows
+ * @param effect when a value takes effect
+ * @param settable whether CONFIG SET accepts a different value
  * @param note the description in the reference; for {@link Effect#NONE}, the reason why it has no effect
  * @param releasedName the name in earlier releases, which remains an alias if it differs from {@code name}
  */
@@ -19,30 +19,31 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
 
     /** When a value takes effect. */
     public enum Effect {
-        /** At start; CONFIG SET answers that it cannot be changed. */
+        /** At startup only. */
         AT_START,
-        /** At start and by CONFIG SET. */
+        /** At startup, and immediately after CONFIG SET. */
         AT_ONCE,
-        /** Never: known to Redis, harmless to leave out here. Said in a warning. */
+        /** Never. The directive is accepted for compatibility with Redis, with a warning. */
         NONE,
-        /** Never, because it is always as the initial value says. Said in a warning if another one is asked for. */
+        /** Never: the behavior is always that of the default value. Any other value causes a warning. */
         ALWAYS
     }
 
-    /** A row that takes effect at start. */
+    /** Returns a directive that takes effect at startup. */
     public static Directive start(String name, Kind kind, String initial, String note) {
         return new Directive(name, kind, initial, Effect.AT_START, false, note);
     }
 
-    /** A row that CONFIG SET changes. */
+    /** Returns a directive that CONFIG SET changes immediately. */
     public static Directive live(String name, Kind kind, String initial, String note) {
         return new Directive(name, kind, initial, Effect.AT_ONCE, true, note);
     }
 
     /**
-     * A row of Redis that has exactly one meaning here. Another one is refused: who relies on it would lose something.
+     * Returns a Redis directive that supports exactly one value. Other values are rejected, because ignoring them would
+     * break a guarantee that the user relies on.
      *
-     * @param advice what to do instead of another value
+     * @param advice the alternative to setting another value
      */
     public static Directive only(String name, String value, String advice) {
         return only(name, new Kind.Only(value, List.of(), advice));
@@ -53,47 +54,47 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
     }
 
     /**
-     * A row of Redis without effect here.
+     * Returns a Redis directive that has no effect.
      *
-     * @param why that is no loss
+     * @param why the reason why ignoring it is harmless
      */
     public static Directive none(String name, Kind kind, String initial, String why) {
         return new Directive(name, kind, initial, Effect.NONE, true, why);
     }
 
     /**
-     * A row of Redis that is always as {@code initial} says.
+     * Returns a Redis directive that always behaves as if set to {@code initial}.
      *
-     * @param why nobody loses by it who asks for something else
+     * @param why the reason why ignoring another value is harmless
      */
     public static Directive always(String name, Kind kind, String initial, String why) {
         return new Directive(name, kind, initial, Effect.ALWAYS, true, why);
     }
 
-    /** The same row, of which CONFIG SET takes other values, too: they count from the next start on. */
+    /** Returns a copy for which CONFIG SET accepts new values; they take effect at the next start. */
     public Directive later() {
         return new Directive(name, kind, initial, effect, true, note, releasedName);
     }
 
-    /** The same row, of which CONFIG SET takes no other value, as with Redis. */
+    /** Returns a copy that CONFIG SET cannot change, as in Redis. */
     public Directive fixed() {
         return new Directive(name, kind, initial, effect, false, note, releasedName);
     }
 
-    /** Returns this row with the name that earlier releases use. */
+    /** Returns this directive with the name that earlier releases use. */
     public Directive formerly(String oldName) {
         return new Directive(name, kind, initial, effect, settable, note, oldName);
     }
 
     /**
-     * The value that a line of a file gives, in the form that CONFIG GET shows.
+     * Returns the value of a configuration line, in the form that CONFIG GET shows.
      *
-     * @throws ConfigFile.ConfigException with the line's place, what is wrong and what is allowed
+     * @throws ConfigFile.ConfigException with the line's location, the error and the allowed values
      */
     public String read(ConfigFile.Directive line) {
         List<String> words = line.values().isEmpty() && kind instanceof Kind.SavePoints ? List.of("") : line.values();
         if (words.isEmpty() && kind instanceof Kind.Only(_, _, String advice)) {
-            throw line.error("'" + line.shown() + "' is refused: " + advice);
+            throw line.error("'" + line.shown() + "' is not supported: " + advice);
         }
         if (words.isEmpty() || (kind.words() >= 0 && words.size() != kind.words())) {
             throw line.error("'" + line.name() + "' takes " + (kind.words() == 1 ? "one value: " : "")
@@ -102,12 +103,12 @@ public record Directive(String name, Kind kind, String initial, Effect effect, b
         return switch (kind.check(words)) {
             case Checked.Good(String text) -> text;
             case Checked.Bad(String reason) -> throw line.error(kind instanceof Kind.Only
-                    ? "'" + line.shown() + "' is refused: " + reason
+                    ? "'" + line.shown() + "' is not supported: " + reason
                     : "'" + line.name() + "': " + reason + "; allowed: " + kind.allowed());
         };
     }
 
-    /** Whether a value is another one than what happens. */
+    /** Returns whether the value has no effect on the actual behavior. */
     boolean isIgnored(String value) {
         return effect == Effect.NONE || effect == Effect.ALWAYS && !value.equals(initial);
     }

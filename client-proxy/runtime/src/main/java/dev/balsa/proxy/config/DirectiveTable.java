@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The directives that a process knows, in an order of their own. Immutable. */
+/** The ordered set of directives that a process accepts. Immutable. */
 public final class DirectiveTable {
     private final Map<String, Directive> rows;
     private final Map<String, String> aliases;
     private final Set<String> hidden;
 
-    /** @param aliases older names, and which row each means */
+    /** @param aliases maps older names to current names */
     public DirectiveTable(Collection<Directive> rows, Map<String, String> aliases) {
         this(rows, aliases, Set.of());
     }
 
-    /** @param hidden names that CONFIG GET shows only to those who ask for them */
+    /** @param hidden names that CONFIG GET shows only when they are requested exactly */
     public DirectiveTable(Collection<Directive> rows, Map<String, String> aliases, Set<String> hidden) {
         this.hidden = Set.copyOf(hidden);
         Map<String, Directive> byName = new LinkedHashMap<>();
@@ -33,24 +33,24 @@ public final class DirectiveTable {
         this.aliases = Collections.unmodifiableMap(all);
     }
 
-    /** The row of a directive, by its name or an older one, in lower case; null if there is none. */
+    /** Returns the directive with this lower-case name or alias, or null. */
     public @Nullable Directive find(String name) {
         Directive row = rows.get(name);
         String newer = row == null ? aliases.get(name) : null;
         return newer == null ? row : rows.get(newer);
     }
 
-    /** Every row, in the table's order. */
+    /** Returns all directives in table order. */
     public Collection<Directive> all() {
         return rows.values();
     }
 
-    /** Whether a pattern of CONFIG GET does not find it. */
+    /** Returns whether CONFIG GET patterns skip this name. */
     boolean isHidden(String name) {
         return hidden.contains(name);
     }
 
-    /** Every name that {@link #find} knows: those of the rows, then the older ones. */
+    /** Returns all names that {@link #find} accepts: the current names, then the aliases. */
     public List<String> names() {
         List<String> names = new ArrayList<>(rows.keySet());
         names.addAll(aliases.keySet());

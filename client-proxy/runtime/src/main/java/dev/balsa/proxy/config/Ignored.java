@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** What is said about directives that were given and change nothing here: one sentence for all. Functions. */
+/** Builds the single warning about all configured directives that have no effect. Stateless. */
 public final class Ignored {
-    /** So many have their reasons said at once. */
+    /** The maximum number of directives for which the warning includes the reasons. */
     private static final int REASONS_MAX = 3;
 
     private Ignored() {}
 
     /**
-     * A sentence that names them all; empty if there is none.
+     * Returns a sentence that lists the ignored directives; empty if there are none.
      *
-     * @param given names of rows, or older ones, as they were written; perhaps several times
-     * @param values of those rows
+     * @param given the names or aliases as they were written, possibly with duplicates
+     * @param values returns the value of a directive
      */
     public static String sentence(DirectiveTable table, Collection<String> given, UnaryOperator<String> values) {
         Map<Directive, String> rows = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ public final class Ignored {
             return "";
         }
         reasons.addAll(names);
-        return "accepted, but without effect here: " + String.join(", ", reasons)
-                + (names.isEmpty() ? "" : "; docs/configuration.md has the reasons");
+        return "accepted, but without effect in Balsa: " + String.join(", ", reasons)
+                + (names.isEmpty() ? "" : "; see docs/reference/configuration.md for the reasons");
     }
 }

@@ -16,27 +16,27 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads files, and in place of each {@code include} line the files that it names. As with Redis, names are relative to
- * the working directory, or to {@code dir} once it was said; a pattern that fits no file includes none. Used once.
+ * Reads files and expands their {@code include} lines. As in Redis, paths are relative to the working directory, or to
+ * {@code dir} after that directive; a pattern that matches no file includes nothing. Single use.
  */
 final class Includes {
     private static final int FILE_BYTES_MAX = 16 << 20;
 
-    /** Those that are being read: each was included by the one before. */
+    /** The stack of files being read, for cycle detection. */
     private final Set<Path> open = new LinkedHashSet<>();
     private Path directory = Path.of("").toAbsolutePath();
 
     List<Directive> read(Path file) {
         Path place = file.toAbsolutePath().normalize();
         if (!open.add(place)) {
-            throw new ConfigException(file + ": it includes itself");
+            throw new ConfigException(file + ": the file includes itself");
         }
         try (InputStream in = Files.newInputStream(file)) {
             List<Directive> lines = follow(ConfigFile.parse(text(in, file.toString()), file.toString()));
             open.remove(place);
             return lines;
         } catch (NoSuchFileException _) {
-            throw new ConfigException(file + ": there is no such file");
+            throw new ConfigException(file + ": no such file");
         } catch (IOException e) {
             throw new ConfigException(file + ": cannot be read: " + e.getMessage());
         }
@@ -45,13 +45,13 @@ final class Includes {
     static String text(InputStream in, String source) throws IOException {
         byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         if (bytes.length > FILE_BYTES_MAX) {
-            throw new ConfigException(source + ": this is no configuration: it has more than " + FILE_BYTES_MAX
+            throw new ConfigException(source + ": too large for a configuration file: more than " + FILE_BYTES_MAX
                     + " bytes");
         }
         return ConfigText.ofFile(bytes);
     }
 
-    /** These lines, with those of others where they include some. */
+    /** Returns the lines with all includes expanded. */
     List<Directive> follow(List<Directive> lines) {
         List<Directive> all = new ArrayList<>();
         for (Directive line : lines) {
@@ -74,7 +74,7 @@ final class Includes {
         if (!isPattern(name)) {
             Path file = directory.resolve(name);
             if (!Files.exists(file)) {
-                throw line.error("'" + line.shown() + "': there is no such file in "
+                throw line.error("'" + line.shown() + "': no such file in "
                         + file.toAbsolutePath().getParent());
             }
             return List.of(file);
@@ -98,7 +98,7 @@ final class Includes {
         return name.matches(".*[*?\\[].*");
     }
 
-    /** In the order of their names, as a shell has them; hidden ones must be asked for. */
+    /** Expands a glob as a shell does: sorted by name, with hidden files only if the pattern starts with a dot. */
     private static List<Path> fitting(Path place, String pattern) {
         byte[] wanted = pattern.getBytes(StandardCharsets.UTF_8);
         List<Path> found = new ArrayList<>();
@@ -112,7 +112,7 @@ final class Includes {
                 }
             }
         } catch (IOException _) {
-            // No directory, or none that may be read: nothing fits.
+            // A missing or unreadable directory has no matches.
             return List.of();
         }
         found.sort(null);

@@ -10,20 +10,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringTokenizer;
 
-/** What values a directive takes. Immutable. */
+/** The type of a directive's value. Immutable. */
 public sealed interface Kind {
-    /** Checks the words behind the directive's name. */
+    /** Validates the words after the directive's name. */
     Checked check(List<String> words);
 
-    /** What is allowed, for error messages: {@code yes or no}, {@code 1 to 65535}. */
+    /** Describes the allowed values for error messages: {@code yes or no}, {@code 1 to 65535}. */
     String allowed();
 
-    /** A whole number as an int; of larger ones, which Redis takes and nobody reaches, the largest. */
+    /** Parses an integer and clamps it to the range of int. Redis accepts larger limits, which are never reached. */
     static int toInt(String value) {
         return Math.clamp(Long.parseLong(value), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    /** How many words there must be; -1 = any number. */
+    /** Returns the required number of words, or -1 for any number. */
     default int words() {
         return 1;
     }
@@ -42,7 +42,7 @@ public sealed interface Kind {
         }
     }
 
-    /** A whole number, both ends included. */
+    /** An integer in a range, both ends inclusive. */
     record Whole(long min, long max) implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -59,7 +59,7 @@ public sealed interface Kind {
 
         @Override
         public String allowed() {
-            return "a whole number from " + min + " to " + max;
+            return "an integer from " + min + " to " + max;
         }
     }
 
@@ -81,7 +81,7 @@ public sealed interface Kind {
             return "bytes from " + min + " to " + max + ", with units 1k = 1000, 1kb = 1024, 1mb, 1gb";
         }
 
-        /** The bytes that {@code text} means, or -1. */
+        /** Returns the size in bytes, or -1 if {@code text} is invalid. */
         static long parse(String text) {
             try {
                 return ConfigFile.parseBytes(text);
@@ -91,7 +91,7 @@ public sealed interface Kind {
         }
     }
 
-    /** Bytes, or a part of {@code maxmemory}: {@code 5%}. */
+    /** A size in bytes, or a percentage of {@code maxmemory}: {@code 5%}. */
     record BytesOrPercent(long max) implements Kind {
         private static final int ALL = 100;
 
@@ -108,7 +108,7 @@ public sealed interface Kind {
                     : new Bytes(0, max).check(words);
         }
 
-        /** The bytes that a value means. */
+        /** Converts a value to bytes. */
         public static long of(String value, long whole) {
             return value.endsWith("%")
                     ? (long) (whole / (double) ALL * Integer.parseInt(value.substring(0, value.length() - 1)))
@@ -117,11 +117,11 @@ public sealed interface Kind {
 
         @Override
         public String allowed() {
-            return "bytes with units such as 512mb, or a part of maxmemory such as 5%";
+            return "bytes with units such as 512mb, or a percentage of maxmemory such as 5%";
         }
     }
 
-    /** A length of time such as 30m, 12h or 7d; empty: none, if there may be none. */
+    /** A duration such as 30m, 12h or 7d, or optionally empty for none. */
     record Time(boolean mayBeEmpty) implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -132,11 +132,11 @@ public sealed interface Kind {
 
         @Override
         public String allowed() {
-            return "a time such as 30m, 12h or 7d";
+            return "a duration such as 30m, 12h or 7d";
         }
     }
 
-    /** Rights of a file in octal digits, as chmod takes them. */
+    /** File permissions in octal, as for chmod. */
     record Rights() implements Kind {
         private static final int ALL = 0777;
 
@@ -157,7 +157,7 @@ public sealed interface Kind {
         }
     }
 
-    /** Any of some words, or none: then it is the first, which stands for none. */
+    /** Any subset of the choices. The first choice represents the empty set. */
     record Choices(List<String> choices) implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -171,7 +171,7 @@ public sealed interface Kind {
 
         @Override
         public String allowed() {
-            return "some of " + String.join(", ", choices);
+            return "any of " + String.join(", ", choices);
         }
 
         @Override
@@ -180,7 +180,7 @@ public sealed interface Kind {
         }
     }
 
-    /** One of some words. */
+    /** Exactly one of the choices. */
     record Choice(List<String> choices) implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -209,22 +209,22 @@ public sealed interface Kind {
         }
     }
 
-    /** Where something answers by HTTP; may be empty. */
+    /** An HTTP or HTTPS URL; may be empty. */
     record WebAddress() implements Kind {
         @Override
         public Checked check(List<String> words) {
             String text = words.getFirst();
             return text.isEmpty() || text.matches("https?://[\\w.:\\[\\]-]+(/[\\w./%~-]*)?") ? new Good(text)
-                    : new Bad("argument must be like http://127.0.0.1:4318");
+                    : new Bad("argument must be a URL such as http://127.0.0.1:4318");
         }
 
         @Override
         public String allowed() {
-            return "an address like http://127.0.0.1:4318";
+            return "a URL such as http://127.0.0.1:4318";
         }
     }
 
-    /** Numbers from 0 to 100, fractions too. */
+    /** A list of decimal numbers from 0 to 100. */
     record Percentiles() implements Kind {
         private static final String NAME = "latency-tracking-info-percentiles";
 
@@ -257,7 +257,7 @@ public sealed interface Kind {
         }
     }
 
-    /** Some words, kept with one space between them. */
+    /** A list of words, stored with single spaces between them. */
     record Words() implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -276,12 +276,12 @@ public sealed interface Kind {
     }
 
     /**
-     * A directive of Redis that has exactly one meaning here. Another value is refused, because ignoring it would break
-     * what it promises.
+     * A Redis directive that supports exactly one value. Other values are rejected, because ignoring them would break
+     * the guarantee that they request.
      *
-     * @param value the one that is true here
-     * @param same other words for it
-     * @param advice what to do instead, a sentence
+     * @param value the supported value
+     * @param same synonyms of that value
+     * @param advice a sentence that describes the alternative
      */
     record Only(String value, List<String> same, String advice) implements Kind {
         @Override
@@ -293,7 +293,7 @@ public sealed interface Kind {
 
         @Override
         public String allowed() {
-            return value.isEmpty() ? "nothing but \"\"" : value;
+            return value.isEmpty() ? "only \"\"" : value;
         }
 
         @Override
@@ -302,7 +302,7 @@ public sealed interface Kind {
         }
     }
 
-    /** {@code save}: seconds and changes, repeated; several lines add up, and an empty one forgets those before it. */
+    /** {@code save}: pairs of seconds and changes. Lines accumulate, and an empty value clears the earlier ones. */
     record SavePoints() implements Kind {
         @Override
         public Checked check(List<String> words) {
@@ -312,14 +312,14 @@ public sealed interface Kind {
                     : new Bad("Invalid save parameters");
         }
 
-        /** What two lines say, one after the other. */
+        /** Combines the values of two consecutive lines. */
         public static String merge(String before, String after) {
             return before.isEmpty() || after.isEmpty() ? after : before + " " + after;
         }
 
         @Override
         public String allowed() {
-            return "save <seconds> <changes> [<seconds> <changes> ...], or save \"\" for never";
+            return "save <seconds> <changes> [<seconds> <changes> ...], or save \"\" to disable saving";
         }
 
         @Override
@@ -331,8 +331,8 @@ public sealed interface Kind {
     /** {@code client-output-buffer-limit}: class, hard limit, soft limit, seconds, repeated. */
     record OutputLimits() implements Kind {
         private static final List<String> CLASSES = List.of("normal", "slave", "pubsub");
-        private static final String FORM = "class hard-bytes soft-bytes soft-seconds, class one of normal, replica, "
-                + "pubsub";
+        private static final String FORM =
+                "class hard-bytes soft-bytes soft-seconds, class one of normal, replica, pubsub";
 
         @Override
         public Checked check(List<String> words) {
@@ -359,7 +359,7 @@ public sealed interface Kind {
         }
 
         /**
-         * The limits of {@code before} with those of {@code after} in their place, every class once, in Redis' order.
+         * Returns the limits of {@code before} overridden by those of {@code after}, each class once, in Redis' order.
          */
         public static String merge(String before, String after) {
             Map<String, String> limits = new LinkedHashMap<>();
@@ -439,7 +439,7 @@ public sealed interface Kind {
         @Override
         public Checked check(List<String> words) {
             if (words.size() != 5) {
-                return new Bad("it takes five words");
+                return new Bad("expected five values");
             }
             if (!words.getFirst().matches("[0-9a-f]{40}")) {
                 return new Bad("a node id is 40 hex digits in lower case");

@@ -17,25 +17,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The values in force: those of the start, and what CONFIG SET has changed since. Who acts on one registers for it, and
- * is told the first value at once. Thread-safe: reads take no lock, changes are made one after the other.
+ * The current configuration: the startup values and later changes by CONFIG SET. A component registers a listener for
+ * each setting that it uses, and the listener is called immediately with the current value. Thread-safe: reads are
+ * lock-free, and changes are serialized.
  */
 public final class Settings {
     private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
-    /** Redis changes them only where its administrator allows it. */
+    /** Redis allows changes to these only with enable-protected-configs. */
     private static final Set<String> PROTECTED = Set.of("dir", "dbfilename");
 
-    /** Puts a new value into force. */
+    /** Applies a new value. */
     @FunctionalInterface
     public interface Applier {
-        /** @return null, or why it cannot be: then nothing was changed */
+        /** @return null on success, or the reason for rejecting the value, in which case nothing has changed */
         @Nullable String apply(String value);
     }
 
-    /** Puts several new values into force that only make sense together. */
+    /** Applies several values that depend on each other. */
     @FunctionalInterface
     public interface JointApplier {
-        /** @param values of any setting, the new ones included. @return null, or why it cannot be */
+        /**
+         * Applies the values.
+         *
+         * @param values returns the value of any setting, including the new ones
+         * @return null on success, or the reason for rejecting the values
+         */
         @Nullable String apply(UnaryOperator<String> values);
     }
 
@@ -52,8 +58,8 @@ public final class Settings {
     private final List<Together> together = new ArrayList<>();
 
     /**
-     * @param started the value that each row of the table has at the start
-     * @param given names that stand in the configuration, so that CONFIG REWRITE must keep them
+     * @param started returns the startup value of each directive
+     * @param given the names that appear in the configuration, which CONFIG REWRITE must keep
      */
     public Settings(DirectiveTable table, UnaryOperator<String> started, Collection<String> given) {
         this.table = table;
@@ -71,7 +77,7 @@ public final class Settings {
         return value;
     }
 
-    /** Registers for a setting that changes at once, and applies the value in force now. */
+    /** Registers a listener for a dynamic setting, and calls it with the current value. */
     public synchronized void onChange(String name, Applier applier) {
         appliers.computeIfAbsent(name, any -> new ArrayList<>()).add(applier);
         String refused = applier.apply(value(name));
@@ -80,7 +86,7 @@ public final class Settings {
         }
     }
 
-    /** A number that changes at once, for whoever only has to look at it. */
+    /** Returns a supplier of the current value of a dynamic numeric setting. */
     public LongSupplier number(String name) {
         AtomicLong number = new AtomicLong();
         onChange(name, value -> {
@@ -91,17 +97,17 @@ public final class Settings {
     }
 
     /**
-     * Registers for settings that one CONFIG SET may change together: told once, after those of {@link #onChange}. Also
-     * when a value stays as it is: it may be the name of a file whose content has changed.
+     * Registers a listener for settings that one CONFIG SET may change together. It is called once, after the listeners
+     * of {@link #onChange}, even if the value is unchanged: the value may name a file whose content has changed.
      */
     public synchronized void onAnyChange(Collection<String> names, JointApplier applier) {
         together.add(new Together(Set.copyOf(names), applier));
     }
 
     /**
-     * Called when everything has registered that the process is made of.
+     * Called after all components of the process have registered their listeners.
      *
-     * @throws IllegalStateException if CONFIG SET would accept a setting that nothing follows
+     * @throws IllegalStateException if a dynamic setting has no listener
      */
     public synchronized void checkAllAreFollowed() {
         List<String> idle = table.all().stream()
@@ -115,12 +121,12 @@ public final class Settings {
         }
     }
 
-    /** Shows another value for a setting that the process has found out for itself, such as its id. */
+    /** Overrides the reported value of a setting that the process determines itself, such as its id. */
     public void found(String name, String value) {
         values.put(name, value);
     }
 
-    /** Name and value of every setting that fits one of {@code patterns}, in the table's order. */
+    /** Returns the name and value of every setting that matches one of {@code patterns}, in table order. */
     public Map<String, String> matching(List<String> patterns) {
         Map<String, String> found = new LinkedHashMap<>();
         for (String name : table.names()) {
@@ -137,7 +143,7 @@ public final class Settings {
         return found;
     }
 
-    /** Sets all, or none. @return null, or Redis' error line */
+    /** Applies all changes or none. Returns null on success, or Redis' error line. */
     public synchronized @Nullable String set(List<Change> changes) {
         Map<String, String> checked = new LinkedHashMap<>();
         for (Change change : changes) {
@@ -149,7 +155,7 @@ public final class Settings {
                 return failed(change.name(), "duplicate parameter");
             }
             if (change.value().equals(value(directive.name()))) {
-                // What CONFIG GET says is always right. It may have changed what the value names: a file, say.
+                // The current value is always valid. Apply it again: the file that it names may have changed.
                 checked.put(directive.name(), change.value());
                 continue;
             }
@@ -211,7 +217,7 @@ public final class Settings {
         for (String name : changed) {
             Directive directive = table.find(name);
             if (directive != null && directive.effect() == Effect.AT_START) {
-                LOG.warn("CONFIG SET: {} counts from the next start on, if CONFIG REWRITE keeps it", name);
+                LOG.warn("CONFIG SET: {} takes effect at the next start; run CONFIG REWRITE to save it", name);
             }
         }
     }
@@ -222,7 +228,7 @@ public final class Settings {
                 if (together.get(i).names().contains(name)) {
                     String refused = together.get(i).applier().apply(any -> checked.getOrDefault(any, value(any)));
                     if (refused != null) {
-                        // Those told before find the values of before again.
+                        // Roll back the listeners that were already called.
                         together.subList(0, i).forEach(other -> other.applier().apply(this::value));
                         return failed(name, refused);
                     }
@@ -238,8 +244,8 @@ public final class Settings {
     }
 
     /**
-     * What has to be in a file for a process started with it alone to have today's values: only what the given
-     * directives or CONFIG SET changed.
+     * Returns the values that a file needs to reproduce the current configuration: only those that were configured
+     * explicitly or changed by CONFIG SET.
      */
     public Map<String, String> toKeep() {
         Map<String, String> kept = new LinkedHashMap<>();
@@ -254,13 +260,12 @@ public final class Settings {
         return kept;
     }
 
-    /** Whether CONFIG SET has changed anything. */
+    /** Returns whether CONFIG SET has changed a dynamic setting. */
     public boolean isChanged() {
         return table.all().stream().anyMatch(row -> row.effect() == Effect.AT_ONCE
                 && !value(row.name()).equals(started.getOrDefault(row.name(), "")));
     }
 
-    /** The rows, in their order. */
     public DirectiveTable table() {
         return table;
     }

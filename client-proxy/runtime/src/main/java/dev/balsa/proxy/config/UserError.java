@@ -1,6 +1,6 @@
 package dev.balsa.proxy.config;
 
-/** Something that the user can mend; the message says what and how. Shown without a stack trace. */
+/** An error that the user can fix. The message states the cause and the remedy, and is shown without a stack trace. */
 public class UserError extends RuntimeException {
     public UserError(String message) {
         super(message);

@@ -1,4 +1,4 @@
-/** Directives of nodes and proxies: what values they take, what CONFIG SET makes of them, and CONFIG REWRITE. */
+/** Directives of nodes and proxies: parsing, validation, CONFIG SET and CONFIG REWRITE. */
 @NullMarked
 package dev.balsa.proxy.config;
 

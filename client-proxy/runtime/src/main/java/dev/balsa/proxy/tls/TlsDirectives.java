@@ -14,40 +14,48 @@ import dev.balsa.proxy.config.Kind.Words;
 import java.util.List;
 import java.util.Map;
 
-/** The directives of TLS that nodes and proxies have alike. Immutable. */
+/** The TLS directives that nodes and proxies share. Immutable. */
 public final class TlsDirectives {
-    /** How processes of a cluster speak to each other, see {@link TlsLinks}. */
+    /** The TLS modes of links between the processes of a cluster; see {@link TlsLinks}. */
     public static final List<String> LINKS = List.of("no", "yes", "optional");
 
-    /** Redis' rows, and ours. */
+    /** Redis' TLS directives and Balsa's additions. */
     public static final List<Directive> ALL = List.of(
-            live("tls-port", new Whole(0, 65_535), "0", "Port for plain clients by TLS; 0: closed."),
+            live("tls-port", new Whole(0, 65_535), "0", "TLS port for non-cluster clients; 0 disables it."),
             start("tls-cluster", new Choice(LINKS), "no",
-                    "Whether cluster-port and the links between nodes and proxies use TLS; optional takes both."),
-            live("tls-cert-file", new Text(), "", "Certificate of this process, read again when the file changes."),
-            live("tls-key-file", new Text(), "", "Its key."),
-            live("tls-key-file-pass", new Text(), "", "Password of the key."),
-            live("tls-client-cert-file", new Text(), "", "Another certificate for connections to other processes."),
-            live("tls-client-key-file", new Text(), "", "Its key."),
-            live("tls-client-key-file-pass", new Text(), "", "Password of that key."),
-            live("tls-ca-cert-file", new Text(), "", "Authority whose certificates are trusted."),
-            live("tls-ca-cert-dir", new Text(), "", "Directory of such authorities."),
+                    "Use TLS on cluster-port and on the links between nodes and proxies. The value optional accepts"
+                            + " both TLS and plaintext, for a rolling change."),
+            live("tls-cert-file", new Text(), "", "Certificate file of this process. It is reloaded when it changes."),
+            live("tls-key-file", new Text(), "", "Private key file for tls-cert-file."),
+            live("tls-key-file-pass", new Text(), "", "Passphrase of tls-key-file."),
+            live("tls-client-cert-file", new Text(), "",
+                    "Certificate file for outgoing connections to other processes; if empty, tls-cert-file is used."),
+            live("tls-client-key-file", new Text(), "", "Private key file for tls-client-cert-file."),
+            live("tls-client-key-file-pass", new Text(), "", "Passphrase of tls-client-key-file."),
+            live("tls-ca-cert-file", new Text(), "",
+                    "File with the certificates of trusted certificate authorities (CAs)."),
+            live("tls-ca-cert-dir", new Text(), "",
+                    "Directory with the certificates of trusted certificate authorities."),
             live("tls-auth-clients", new Choice(List.of("no", "yes", "optional")), "yes",
-                    "Whether clients must show a certificate."),
-            live("tls-protocols", new Words(), "", "Versions of TLS; empty: 1.2 and 1.3."),
+                    "Require TLS clients to present a certificate. With optional, a certificate is verified only if the"
+                            + " client presents one."),
+            live("tls-protocols", new Words(), "", "Enabled TLS versions; if empty, TLSv1.2 and TLSv1.3."),
             live("tls-handshake-timeout-millis", new Whole(100, 3_600_000), "" + TlsConfig.HANDSHAKE_TIMEOUT_MILLIS,
-                    "A client that has not finished its handshake by then is closed."),
+                    "Timeout in milliseconds for a client's TLS handshake."),
             live("tls-files-check-millis", new Whole(0, 3_600_000), "" + TlsConfig.FILES_CHECK_MILLIS,
-                    "How often files are looked at for changes; 0: only by CONFIG SET."),
+                    "Interval in milliseconds between checks of the certificate and key files for changes. With 0,"
+                            + " only CONFIG SET reloads them."),
             live("tls-ciphers", new Text(), "",
-                    "Suites for TLSv1.2 by openssl's names; words for groups of them, and nothing, mean the library's "
-                            + "choice."),
-            none("tls-ciphersuites", new Text(), "", "all suites of TLSv1.3 are good"),
-            none("tls-prefer-server-ciphers", new Flag(), "no", "the library's own choice is used"),
-            none("tls-session-caching", new Flag(), "yes", "sessions are resumed"),
-            none("tls-session-cache-size", new Whole(0, Integer.MAX_VALUE), "20480", "it has this size"),
-            none("tls-session-cache-timeout", new Whole(0, Integer.MAX_VALUE), "300", "it has this timeout"),
-            none("tls-dh-params-file", new Text(), "", "only elliptic curves are used"));
+                    "TLSv1.2 cipher suites, by their OpenSSL names. An empty value or a keyword for a group of suites"
+                            + " selects the TLS library's defaults."),
+            none("tls-ciphersuites", new Text(), "", "all TLSv1.3 cipher suites are secure"),
+            none("tls-prefer-server-ciphers", new Flag(), "no", "the TLS library's default cipher order is used"),
+            none("tls-session-caching", new Flag(), "yes", "TLS session resumption is always enabled"),
+            none("tls-session-cache-size", new Whole(0, Integer.MAX_VALUE), "20480",
+                    "the size of the TLS session cache is fixed"),
+            none("tls-session-cache-timeout", new Whole(0, Integer.MAX_VALUE), "300",
+                    "the timeout of the TLS session cache is fixed"),
+            none("tls-dh-params-file", new Text(), "", "only elliptic-curve key exchange is used"));
 
     /** {@link #ALL} by name. */
     public static final DirectiveTable TABLE = new DirectiveTable(ALL, Map.of());

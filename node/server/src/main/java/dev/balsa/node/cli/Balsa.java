@@ -23,16 +23,19 @@ import picocli.CommandLine.Spec;
         versionProvider = Version.class,
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "A Redis-compatible, strongly consistent, sharded in-memory store: a reply of OK is never "
-                + "taken back.",
+        description = "Redis-compatible, strongly consistent, sharded in-memory store.",
         footer = {
             "",
             "Examples:",
-            "  balsa up                       three nodes on this machine, redis-cli -p 6379 talks to them",
-            "  balsa server --port 7000       one process, as redis-server",
-            "  balsa status                   who leads what, and how far everyone is",
-            "  balsa top                      what it does now, and what takes its memory",
-            "  balsa help up                  more about one command"
+            "  balsa up                       run three local nodes; connect with redis-cli -p 6379",
+            "  balsa server --port 7000       run a standalone server, like redis-server",
+            "  balsa status                   show nodes, leaders and replication lag",
+            "  balsa top                      show current load and memory usage",
+            "  balsa help up                  show the help of one command",
+            "",
+            "Source checkout only:",
+            "  balsa chaos                    run the fault-injection tests",
+            "  balsa install                  install under ~/.local or --prefix (see deploy/package/install)"
         },
         subcommands = {
             UpCommand.class,
@@ -57,11 +60,11 @@ public final class Balsa implements Runnable {
     private CommandSpec spec;
 
     public static void main(String[] arguments) {
-        // Numbers in texts that others write for us look the same on every machine.
+        // Make libraries format numbers identically on every machine.
         Locale.setDefault(Locale.ROOT);
         HostNames.forgetSoon();
         BackgroundFailures.watchThreads();
-        // Not waited for: it takes a tenth of a second.
+        // Runs in the background because it takes about 100 ms.
         Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
         String unreadable = Failure.unreadable(arguments);
         if (unreadable != null) {
@@ -90,6 +93,6 @@ public final class Balsa implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command? For example: balsa up");
+        throw new ParameterException(spec.commandLine(), "missing command. For example: balsa up");
     }
 }

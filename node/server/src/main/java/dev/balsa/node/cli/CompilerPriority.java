@@ -13,19 +13,20 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests come before the JVM's optimising compiler (C2). In the first seconds under load it would take most of a
- * small machine, while the code that it replaces waits: a new cluster on two cores then serves half as much. It runs
- * when a processor is idle, and has a tenth of one when none is. Linux alone; elsewhere nothing happens. Stateless.
+ * Lowers the priority of the JVM's optimizing compiler (C2) below that of request processing. In the first seconds
+ * under load, C2 would otherwise use most of a small machine and halve the throughput of a new cluster on two cores. At
+ * the lower priority it uses idle processors, and gets a tenth of one when none is idle. Has an effect only on Linux.
+ * Stateless.
  */
 final class CompilerPriority {
-    /** Linux shows fifteen characters of a thread's name. */
+    /** Linux truncates thread names to 15 characters. */
     private static final String COMPILER = "C2 CompilerThre";
     private static final int NICE = 10;
     private static final int PRIO_PROCESS = 0;
 
     private CompilerPriority() {}
 
-    /** For the threads that are there; they start others, which are as they are. */
+    /** Lowers the priority of the existing compiler threads. Threads that they start inherit it. */
     static void lower() {
         Path threads = Path.of("/proc/self/task");
         if (!Files.isDirectory(threads)) {
@@ -38,7 +39,7 @@ final class CompilerPriority {
                 }
             }
         } catch (IOException e) {
-            LoggerFactory.getLogger(CompilerPriority.class).debug("the compiler's priority stays", e);
+            LoggerFactory.getLogger(CompilerPriority.class).debug("cannot lower the priority of the JIT compiler", e);
         }
     }
 
@@ -51,7 +52,7 @@ final class CompilerPriority {
         MethodHandle setpriority = linker.downcallHandle(function.get(), FunctionDescriptor.of(
                 ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
         try {
-            // Where it is forbidden everything is as without it.
+            // Ignore a failure: the priority is only an optimization.
             int _ = (int) setpriority.invokeExact(PRIO_PROCESS, thread, NICE);
         } catch (Throwable e) {
             throw new IllegalStateException(e);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps other processes out of a directory until it is closed, or this process ends in whatever way. Two that write to
- * the same log would destroy it. The file {@code lock} stays and holds the id of the process that had it last.
+ * An exclusive lock on a data directory, held until it is closed or the process exits. Two processes that write to the
+ * same log would corrupt it. The file {@code lock} is never deleted and contains the pid of the last holder.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "lock";
@@ -28,9 +28,9 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Makes the directory if it is not there.
+     * Acquires the lock, and creates the directory if necessary.
      *
-     * @throws UserError if it cannot be written to, or another process has it
+     * @throws UserError if the directory is not writable or another process holds the lock
      */
     static DirectoryLock take(Path directory) {
         PreflightChecks.directory(directory);
@@ -42,14 +42,14 @@ final class DirectoryLock implements AutoCloseable {
             if (!lock(channel, file)) {
                 String pid = Files.readString(file, StandardCharsets.US_ASCII).strip();
                 throw new UserError(directory + " is in use by another process" + (pid.isEmpty() ? "" : " (pid " + pid
-                        + ")") + ". Stop that one, or give another --dir.");
+                        + ")") + ". Stop that process, or use a different --dir.");
             }
             channel.truncate(0);
             channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)));
             taken = true;
             return new DirectoryLock(channel);
         } catch (IOException e) {
-            throw new UserError("the directory " + directory + " cannot be written to: " + IoErrors.reason(e));
+            throw new UserError("the directory " + directory + " is not writable: " + IoErrors.reason(e));
         } finally {
             if (!taken) {
                 close(channel);
@@ -62,11 +62,11 @@ final class DirectoryLock implements AutoCloseable {
             FileLock lock = channel.tryLock();
             return lock != null;
         } catch (OverlappingFileLockException e) {
-            // This process has it.
+            // This process already holds the lock.
             return false;
         } catch (IOException e) {
             LoggerFactory.getLogger(DirectoryLock.class)
-                    .warn("{} cannot be locked ({}): see to it that no other process uses this directory", file,
+                    .warn("cannot lock {} ({}): make sure that no other process uses this directory", file,
                             e.getMessage());
             return true;
         }
@@ -77,7 +77,7 @@ final class DirectoryLock implements AutoCloseable {
             try {
                 channel.close();
             } catch (IOException e) {
-                // The system closes it at the end of the process.
+                // The operating system closes it when the process exits.
             }
         }
     }

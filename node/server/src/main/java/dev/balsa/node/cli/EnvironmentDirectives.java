@@ -20,21 +20,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Directives that stand in the environment, as containers are given them: {@code BALSA_MAXMEMORY=4gb}, and
- * {@code BALSA_REQUIREPASS_FILE=/run/secrets/password} for what nobody else may read. A directive that may come several
- * times has a line for each. Stateless.
+ * Reads directives from environment variables, as is usual for containers: {@code BALSA_MAXMEMORY=4gb}, or
+ * {@code BALSA_REQUIREPASS_FILE=/run/secrets/password} for a secret. The value of a repeatable directive has one line
+ * for each occurrence. Stateless.
  */
 final class EnvironmentDirectives {
     private static final String PREFIX = "BALSA_";
     private static final String FILE = "_FILE";
     private static final int FILE_MAX_BYTES = 1 << 20;
 
-    /** What the launcher and the tools read. */
+    /** Variables of the launcher and the tools, which are not directives. */
     private static final List<String> OTHERS = List.of("BALSA_JAVA_HOME", "BALSA_JAVA_OPTS", "BALSA_PASSWORD");
 
     private EnvironmentDirectives() {}
 
-    /** Names of the variables that set a directive, rightly spelt or not, in their order. */
+    /** Returns the sorted names of the variables that set a directive, including misspelled ones. */
     static List<String> variables(Map<String, String> environment) {
         return environment.keySet().stream()
                 .filter(name -> isOne(name, environment.getOrDefault(name, "")))
@@ -46,17 +46,17 @@ final class EnvironmentDirectives {
         return name.startsWith(PREFIX) && !OTHERS.contains(name) && !isOfKubernetes(name, value);
     }
 
-    /** Kubernetes tells every container of a service named balsa: BALSA_PORT=tcp://10.0.0.7:6379, and the like. */
+    /** Kubernetes injects variables such as BALSA_PORT=tcp://10.0.0.7:6379 when a service is named balsa. */
     private static boolean isOfKubernetes(String name, String value) {
         return name.matches(".*_SERVICE_(HOST|PORT)(_.*)?|.*_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?")
                 || name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*");
     }
 
     /**
-     * Every directive of {@code environment}, in the order of the names. What they mean is not looked at, except for
-     * what a file must tell.
+     * Returns the directives in {@code environment}, sorted by variable name. Reads the files of {@code _FILE}
+     * variables, but does not validate the values.
      *
-     * @throws UserError if a file is missing, or nothing is in it
+     * @throws UserError if a file is missing or empty
      */
     static List<ConfigFile.Directive> read(Map<String, String> environment) {
         List<ConfigFile.Directive> lines = new ArrayList<>();
@@ -68,7 +68,7 @@ final class EnvironmentDirectives {
             }
             String plain = variable.substring(0, variable.length() - FILE.length());
             if (environment.containsKey(plain)) {
-                throw new UserError(plain + " and " + variable + " are both set: leave one out");
+                throw new UserError(plain + " and " + variable + " are both set: unset one of them");
             }
             add(lines, directive(plain), contents(variable, value), variable);
         }
@@ -90,10 +90,10 @@ final class EnvironmentDirectives {
         lines.addAll(ConfigFile.parse(text, source));
     }
 
-    /** A password may hold blanks and quotes. */
+    /** A single value is taken verbatim, because a password may contain spaces and quotes. */
     private static boolean isOneWord(String name) {
         Directive row = Directives.find(name);
-        // Those that only proxies know take one word, but for the nodes that they ask.
+        // All proxy-only directives take one value, except seeds.
         return row == null ? !name.equals("seeds") : row.kind().words() == 1 || row.kind() instanceof Kind.Only;
     }
 
@@ -103,17 +103,17 @@ final class EnvironmentDirectives {
             bytes = in.readNBytes(FILE_MAX_BYTES + 1);
         } catch (IOException e) {
             throw new UserError(variable + " names a file that cannot be read: " + IoErrors.reason(e)
-                    + ". Mount it there, or leave the variable out.");
+                    + ". Mount the file, or unset the variable.");
         }
         try {
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            // Editors end a file with a line end that is no part of a password.
+            // The final newline that editors add is not part of a password.
             text = text.replaceFirst("[\r\n]+$", "");
             if (!text.isEmpty() && bytes.length <= FILE_MAX_BYTES) {
                 return text;
             }
         } catch (CharacterCodingException _) {
-            throw new UserError(variable + " names a file that is no text in UTF-8: " + file);
+            throw new UserError(variable + " names a file that is not valid UTF-8: " + file);
         }
         throw new UserError(variable + " names a file that is " + (bytes.length > FILE_MAX_BYTES ? "too large" : "empty")
                 + ": " + file);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The flags that Balsa's JVMs are started with. They stand in {@code server.flags} and {@code tool.flags} beside this
- * class, which the launcher hands to java as argument files; {@code up} starts its nodes with the same ones. Stateless.
+ * The flags of Balsa's JVMs. They are in the resources {@code server.flags} and {@code tool.flags}, which the launcher
+ * passes to java as argument files; {@code up} starts its nodes with the same flags. Stateless.
  */
 final class JvmFlags {
     private JvmFlags() {}
@@ -18,7 +18,7 @@ final class JvmFlags {
     /**
      * The command that starts another JVM like this one: java, flags, class path, main class, then {@code arguments}.
      *
-     * @param writesArchive whether it may write the class archive when it ends: one of several processes only
+     * @param writesArchive whether the JVM may write the class archive at exit; only one process may do so
      */
     static List<String> command(List<String> arguments, boolean writesArchive) {
         List<String> command = new ArrayList<>();
@@ -39,11 +39,11 @@ final class JvmFlags {
         return flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
     }
 
-    /** The flags of processes that serve. */
+    /** Returns the flags for server processes. */
     static List<String> server() {
         try (InputStream in = JvmFlags.class.getResourceAsStream("server.flags")) {
             if (in == null) {
-                throw new IOException("server.flags is missing in the class path");
+                throw new IOException("server.flags is missing from the class path");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
@@ -55,17 +55,17 @@ final class JvmFlags {
         }
     }
 
-    /** Shares an archive of loaded classes beside the launcher's own, which makes starting faster. */
+    /** Adds the flags for a class data sharing archive next to the launcher's own, which speeds up startup. */
     private static void archive(List<String> command, boolean writes) {
         String archive = System.getProperty("balsa.archive");
         if (archive != null && archive.endsWith(".aot")) {
-            // Made by `balsa train` for all processes that serve.
+            // Created by `balsa train` for all server processes.
             command.add("-XX:AOTCache=" + archive);
             command.addAll(List.of("-XX:+VerifySharedSpaces", "-Xlog:aot=off", "-Xlog:cds=off"));
             command.addAll(words(System.getProperty("balsa.eager", "")));
         } else if (archive != null) {
             command.add("-XX:SharedArchiveFile=" + archive.replaceFirst("server([^/]*)$", "node$1"));
-            // After a power cut it may not be whole, and the JVM would crash at every start.
+            // A power failure can leave a corrupt archive, which would crash the JVM at every start.
             command.add("-XX:+VerifySharedSpaces");
             command.add("-Xlog:cds=off");
             command.add("-Xlog:cds+dynamic=off");

@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 /** {@code balsa log}: the replicated log of a stopped node. */
 @Command(
         name = "log",
-        description = "Reads the replicated log of a stopped node. Changes nothing.",
+        description = "Inspect or export the Raft log of a stopped node, without modifying it.",
         footer = {
             "",
             "Examples:",
@@ -23,15 +23,15 @@ final class LogCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "what about the log? For example: balsa log show --dir .balsa/node1");
+                "missing subcommand. For example: balsa log show --dir .balsa/node1");
     }
 
-    /** The directory of a group in a node's, or the error that says what is there instead. */
+    /** Returns a group's directory within a node's directory, or throws if it contains no log. */
     static Path groupDirectory(Path directory, int group) {
         Path found = directory.resolve(Replica.name(group));
         if (!Files.isDirectory(found.resolve("log"))) {
-            throw new UserError(found.resolve("log") + " is not there: is " + directory
-                    + " a node's dir, and does it have group " + group + "?");
+            throw new UserError(found.resolve("log") + " does not exist: check that " + directory
+                    + " is the data directory of a node that has group " + group);
         }
         return found;
     }

@@ -17,24 +17,24 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         sortOptions = false,
-        description = "Writes the newest snapshot and the log after it as an appendonly file of Redis.",
+        description = "Export a group's latest snapshot and the log after it as a Redis append-only file (AOF).",
         footer = {
             "",
-            "The file is one RDB file, if there is a snapshot, and then commands: the form that redis-server reads",
-            "since version 4. To load it:",
+            "The file consists of an RDB preamble, if there is a snapshot, followed by commands. Redis 4 and",
+            "later read this format. To load it:",
             "  mkdir restored && mv appendonly.aof restored/",
             "  redis-check-aof restored/appendonly.aof",
             "  redis-server --dir restored --appendonly yes",
-            "A cluster of several groups gives one file per group; their keys do not overlap.",
+            "Export each group to its own file; the keys of different groups do not overlap.",
             "",
-            "Times to live are written as moments, and a key that had died before a later command came is deleted",
-            "before it, so the result does not depend on when the file is loaded. The entries are run for that: it",
-            "takes as much memory as the data.",
+            "TTLs are written as absolute expiry times, and a key that expired before a later command is deleted",
+            "before that command, so the result does not depend on when the file is loaded. The export replays",
+            "the log for this, and needs as much memory as the data set.",
             "",
-            "Exported is what stands in this node's log. Whether the last entries were committed only a majority of",
-            "the group knows: they may be writes that nobody was answered, and an answered write may be missing if",
-            "this node was behind. Prefer the node that led last (balsa status), or cut with --until. In a group of",
-            "one member every entry is committed.",
+            "The export contains this node's log only. Its last entries may be uncommitted writes that were never",
+            "acknowledged, and acknowledged writes may be missing if the node was lagging. Prefer the most recent",
+            "leader (see 'balsa status'), or stop earlier with --until. In a single-member group, every entry is",
+            "committed.",
             "",
             "Examples:",
             "  balsa log export --dir .balsa/node1",
@@ -43,24 +43,25 @@ import picocli.CommandLine.Option;
 final class LogExportCommand extends Subcommand implements Callable<Integer> {
     private static final int REDIS_DATABASES = 16;
 
-    @Option(names = "--dir", required = true, description = "The node's directory (dir).")
+    @Option(names = "--dir", required = true, description = "Data directory of the node.")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @Option(names = "--group", defaultValue = "0", description = "Which group (default ${DEFAULT-VALUE}).")
+    @Option(names = "--group", defaultValue = "0",
+            description = "Id of the group to export (default: ${DEFAULT-VALUE}).")
     private int group;
 
     @Option(names = "--out", defaultValue = "appendonly.aof", paramLabel = "FILE",
-            description = "The file to write, which must not exist (default ${DEFAULT-VALUE}).")
+            description = "Output file, which must not exist (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path out;
 
     @Option(names = "--until", defaultValue = "9223372036854775807", showDefaultValue = Visibility.NEVER,
-            paramLabel = "INDEX", description = "Index of the last entry to export.")
+            paramLabel = "INDEX", description = "Index of the last log entry to export (default: the end of the log).")
     private long until;
 
     @Option(names = "--databases", defaultValue = "16", paramLabel = "N",
-            description = "How many the node is configured with (default ${DEFAULT-VALUE}).")
+            description = "Number of databases that the node is configured with (default: ${DEFAULT-VALUE}).")
     private int databases;
 
     @Override
@@ -68,7 +69,7 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
         quiet();
         Path source = LogCommand.groupDirectory(directory, group);
         if (Files.exists(out)) {
-            throw new UserError(out + " exists already: name another file with --out");
+            throw new UserError(out + " already exists: choose a different file with --out");
         }
         if (databases < 1) {
             throw new UserError("--databases must be at least 1");
@@ -94,10 +95,10 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
         print.println("  " + (result.snapshotIndex() == 0
                 ? "no snapshot"
                 : "snapshot up to index " + result.snapshotIndex()));
-        print.println("  " + result.entries() + " entries of the log up to index " + result.lastIndex() + ": "
-                + result.commands() + " commands, " + result.expired() + " of them the DEL of a key whose time was up");
+        print.println("  " + result.entries() + " log entries up to index " + result.lastIndex() + ": "
+                + result.commands() + " commands, " + result.expired() + " of them DELs of expired keys");
         if (result.damagedSnapshot() != null) {
-            print.println("  a newer snapshot is damaged and was not needed: " + result.damagedSnapshot());
+            print.println("  a newer snapshot is corrupt and was not needed: " + result.damagedSnapshot());
         }
         if (result.members() > 1) {
             print.println("  the group has " + result.members()

@@ -13,9 +13,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * How every process logs: one line an event, on standard output. {@link Logs} changes that as {@code loglevel} and
- * {@code logfile} say. Found by logback, whose XML would cost a tenth of a start; a {@code logback-test.xml}, and a
- * file named by {@code -Dlogback.configurationFile}, win.
+ * The default logging configuration: one line per event on standard output. {@link Logs} then applies {@code loglevel}
+ * and {@code logfile}. Logback loads this class as a service; an XML configuration would add a tenth to the startup
+ * time. A {@code logback-test.xml} or {@code -Dlogback.configurationFile} takes precedence.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -28,9 +28,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     private static final Map<String, Level> LEVELS = Map.of(
             "com.alipay", Level.WARN,
-            // A directory without a snapshot is no news.
+            // A directory without a snapshot is normal.
             "com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage", Level.ERROR,
-            // Says six times a second that a member is away; raft.jraft.rpc.Peer says it once.
+            // Logs an unreachable member six times a second; raft.jraft.rpc.Peer logs it once.
             "com.alipay.sofa.jraft.core.ReplicatorGroupImpl", Level.OFF,
             "io.netty", Level.WARN);
 

@@ -27,11 +27,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "show",
         sortOptions = false,
-        description = "Prints the entries of a group's log: index, term, time (UTC), and the commands in them.",
+        description = "Print the entries of a group's Raft log: index, term, time (UTC) and commands.",
         footer = {
             "",
-            "Commands are quoted as redis-cli does, long arguments and long commands cut. Every record's checksum is",
-            "verified, those before --from too; damage is reported with file and offset, exit status 1.",
+            "Commands are quoted as in redis-cli; long arguments and commands are truncated. The checksum of every",
+            "record is verified, including those before --from. Corruption is reported with file and offset, and",
+            "the exit status is 1.",
             "",
             "Examples:",
             "  balsa log show --dir .balsa/node1",
@@ -41,18 +42,18 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    @Option(names = "--dir", required = true, description = "The node's directory (dir).")
+    @Option(names = "--dir", required = true, description = "Data directory of the node.")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @Option(names = "--group", defaultValue = "0", description = "Which group (default ${DEFAULT-VALUE}).")
+    @Option(names = "--group", defaultValue = "0", description = "Id of the group to show (default: ${DEFAULT-VALUE}).")
     private int group;
 
-    @Option(names = "--from", defaultValue = "0", description = "First index to show.")
+    @Option(names = "--from", defaultValue = "0", description = "Index of the first log entry to show.")
     private long from;
 
     @Option(names = "--to", defaultValue = "9223372036854775807", showDefaultValue = Visibility.NEVER,
-            description = "Last index to show.")
+            description = "Index of the last log entry to show.")
     private long to;
 
     private final EntryReader entry = new EntryReader();
@@ -98,7 +99,7 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
     private int damaged(PrintWriter out, @Nullable String message) {
         out.flush();
         spec.commandLine().getErr().println("balsa: " + message
-                + (last > 0 ? "; entries up to " + last + " are whole" : ""));
+                + (last > 0 ? "; entries up to " + last + " are intact" : ""));
         return 1;
     }
 
@@ -114,7 +115,7 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
     private static String members(MembershipText text) {
         return "(members " + String.join(" ", text.peers())
                 + (text.learners().isEmpty() ? "" : ", learners " + String.join(" ", text.learners()))
-                + (text.oldPeers().isEmpty() ? "" : ", before " + String.join(" ", text.oldPeers())) + ")";
+                + (text.oldPeers().isEmpty() ? "" : ", previously " + String.join(" ", text.oldPeers())) + ")";
     }
 
     private void printCommands(PrintWriter out, String head, LogRecord record) throws IOException {
@@ -135,7 +136,7 @@ final class LogShowCommand extends Subcommand implements Callable<Integer> {
         commands += number;
     }
 
-    /** A record is whole by its checksum, and what is in it is no entry. */
+    /** A record has a valid checksum, but its payload is not a valid entry. */
     private static final class DamagedEntryException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.LoggerFactory;
 
-/** Where the log goes, and how much of it: {@code logfile} and {@code loglevel}. */
+/** Applies the directives {@code logfile} and {@code loglevel}. */
 final class Logs {
     private Logs() {}
 
@@ -42,14 +42,14 @@ final class Logs {
         root.detachAppender(console);
     }
 
-    /** Without this the log would be silent, and nobody would know why. */
+    /** Checks the file first, because logback would fail silently. */
     private static Path writable(NodeConfig config) {
         Path file = config.dir().resolve(config.logFile());
         try {
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
             return file;
         } catch (IOException e) {
-            throw new UserError("the logfile " + file + " cannot be written: " + IoErrors.reason(e));
+            throw new UserError("cannot write the logfile " + file + ": " + IoErrors.reason(e));
         }
     }
 }

@@ -6,19 +6,19 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory that a container or a service leaves this process. The launcher finds it, makes the heap fit, and hands it
- * on as {@code balsa.memory}, in MB. Stateless.
+ * The memory limit of the container or service. The launcher detects it, sizes the heap accordingly, and passes it in
+ * the property {@code balsa.memory}, in MB. Stateless.
  */
 final class MemoryLimit {
-    /** What a node takes beside the heap, and beside keys and values: classes, compiled code, buffers, threads. */
+    /** A node's overhead in addition to the heap and the data: classes, compiled code, buffers and threads. */
     private static final long OWN_MB = 192;
     private static final long LEAST_MB = 32;
 
     private MemoryLimit() {}
 
     /**
-     * What the launcher would find for each node of {@code balsa up}, if three of them and the front share the memory.
-     * Empty: there is no limit.
+     * Returns the JVM flags for each node of {@code balsa up}, assuming that three nodes and the proxy share the memory
+     * equally; empty if there is no limit.
      */
     static List<String> flagsOfNodes() {
         long share = Long.getLong("balsa.memory", 0) / 4;
@@ -29,14 +29,14 @@ final class MemoryLimit {
     }
 
     /**
-     * {@code maxmemory} for who has not set it, so that writes are refused before the process is killed; none if there
-     * is no limit.
+     * Returns a default {@code maxmemory}, so that writes are rejected before the process is killed; empty if there is
+     * no limit.
      */
     static List<ConfigFile.Directive> directives() {
         return directives(Long.getLong("balsa.memory", 0), Runtime.getRuntime().maxMemory() >> 20);
     }
 
-    /** Says in the log if a {@code maxmemory} that was set is more than there is. */
+    /** Logs a warning if the configured {@code maxmemory} exceeds the available memory. */
     static void warnOf(long maxMemoryBytes) {
         long heapMb = Runtime.getRuntime().maxMemory() >> 20;
         String tooMuch = tooMuch(maxMemoryBytes, Long.getLong("balsa.memory", 0), heapMb);
@@ -45,33 +45,33 @@ final class MemoryLimit {
         }
     }
 
-    /** @return empty: it fits */
+    /** @return the warning, or an empty string if the value fits */
     static String tooMuch(long maxMemoryBytes, long limitMb, long heapMb) {
         long rest = Math.max(LEAST_MB, rest(limitMb, heapMb));
         if (limitMb == 0 || maxMemoryBytes > 0 && maxMemoryBytes >> 20 <= rest) {
             return "";
         }
         String set = maxMemoryBytes == 0 ? "0 (no limit)" : (maxMemoryBytes >> 20) + "mb";
-        return "maxmemory " + set + " is more than the " + rest + " MB that are left for keys: this container or service"
-                + " may use " + limitMb + " MB, and is killed beyond that. Set maxmemory lower, or leave it out";
+        return "maxmemory " + set + " exceeds the " + rest + " MB available for data: this container or service is"
+                + " killed if it uses more than " + limitMb + " MB. Lower maxmemory, or leave it unset";
     }
 
     private static long rest(long limitMb, long heapMb) {
         return limitMb - heapMb - OWN_MB;
     }
 
-    /** @param limitMb 0: there is no limit */
+    /** @param limitMb 0 if there is no limit */
     static List<ConfigFile.Directive> directives(long limitMb, long heapMb) {
         if (limitMb == 0) {
             return List.of();
         }
         long rest = rest(limitMb, heapMb);
         if (rest < LEAST_MB) {
-            throw new UserError("this container or service may use " + limitMb + " MB, and a node needs "
-                    + (heapMb + OWN_MB + LEAST_MB) + " MB at least: give it more (docker run --memory 1g), or less heap"
+            throw new UserError("this container or service is limited to " + limitMb + " MB, but a node needs at least "
+                    + (heapMb + OWN_MB + LEAST_MB) + " MB: raise the limit (docker run --memory 1g), or reduce the heap"
                     + " (BALSA_JAVA_OPTS=-Xmx128m)");
         }
-        // An eighth is for what a snapshot holds while it is written.
+        // Reserve an eighth for the memory that a snapshot retains while it is written.
         return List.of(new ConfigFile.Directive(
                 "maxmemory", List.of(rest - rest / 8 + "mb"), "memory limit of " + limitMb + " MB", 1));
     }

@@ -13,34 +13,36 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa node}: a member of a cluster. */
 @Command(
         name = "node",
-        description = "Runs one member of a cluster. Every member has a file that names them all.",
+        description = "Run one node of a cluster. The configuration lists all members, or names a node to join.",
         customSynopsis = "balsa node [CONFIG-FILE] [--directive value ...]",
         footer = {
             "",
-            "A file that is the same on three members, known by the names of their hosts:",
+            "To identify members by host name, use the same file on all of them:",
             "  dir /var/lib/balsa",
             "  cluster-members db1,db2,db3",
-            "A member whose host is called otherwise says who it is: node-name db1. Or by addresses: a",
-            "file for the first of three members (the others differ in node-id and dir):",
+            "If a member's host name differs from its name in that list, add a line such as 'node-name db1'.",
+            "",
+            "To identify members by address, use a file like this one (only node-id and dir differ between nodes):",
             "  node-id 1f0e8e0e3c1d4b7f9c4f8f6a5b3c2d1e0f9a8b7c",
             "  dir /var/lib/balsa",
             "  groups 3",
             "  cluster-node 1f0e8e0e3c1d4b7f9c4f8f6a5b3c2d1e0f9a8b7c 10.0.0.1 6379 6380 16379",
             "  cluster-node 2f0e8e0e3c1d4b7f9c4f8f6a5b3c2d1e0f9a8b7c 10.0.0.2 6379 6380 16379",
             "  cluster-node 3f0e8e0e3c1d4b7f9c4f8f6a5b3c2d1e0f9a8b7c 10.0.0.3 6379 6380 16379",
-            "where the numbers are the ports for clients, for cluster-aware clients, and for replication.",
+            "The three ports are for non-cluster clients, cluster-aware clients and Raft replication.",
             "",
-            "A cluster that is there gets another member by the address of any of its nodes:",
+            "To add a node to a running cluster, give the address of any member:",
             "  balsa node --join 10.0.0.1:6379 --dir /var/lib/balsa",
             "",
             "Example:",
             "  balsa node /etc/balsa/node.conf"
         })
 final class NodeCommand extends Subcommand implements Callable<Integer> {
-    /** Of {@code up}: the node stops when standard input ends, because its parent is gone. */
+    /** Passed by {@code up}: the node stops at the end of standard input, which means that its parent has exited. */
     static final String WITH_PARENT = "--with-parent";
 
-    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE", description = "The file, then directives that win over it.")
+    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE",
+            description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 
     @Override
@@ -48,16 +50,16 @@ final class NodeCommand extends Subcommand implements Callable<Integer> {
         return run(arguments);
     }
 
-    /** @param words a file, and directives that win over it; {@link #WITH_PARENT} before them */
+    /** @param words optionally {@link #WITH_PARENT}, then a file and directives that override it */
     static int run(List<String> words) throws Exception {
         boolean withParent = !words.isEmpty() && words.getFirst().equals(WITH_PARENT);
         List<String> given = withParent ? words.subList(1, words.size()) : words;
-        // The nodes of 'up' have their files, and the environment is not theirs.
+        // The nodes of 'up' use only their files and ignore the inherited environment.
         NodeConfig config = StartConfig.of(given, withParent ? Map.of() : System.getenv()).node();
         if (config.members().isEmpty() && config.value("join").isEmpty()) {
             throw new UserError((config.file() == null ? "the configuration" : given.getFirst())
-                    + " names no members, and no cluster to join: see 'balsa help node', or start it with"
-                    + " 'balsa server'");
+                    + " has no cluster members and no join address: see 'balsa help node', or use 'balsa server' for a"
+                    + " standalone server");
         }
         if (withParent) {
             ParentWatch.start();

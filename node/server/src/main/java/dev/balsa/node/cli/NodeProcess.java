@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that {@code balsa up} runs: started, started again when it dies, stopped. The child reads standard input and
- * stops when it ends, so it does not outlive this process. Thread-safe by its lock.
+ * Supervises one node process of {@code balsa up}, and restarts it when it exits. The child stops at the end of its
+ * standard input, so it does not outlive this process. Thread-safe (synchronized).
  */
 final class NodeProcess {
-    /** One that has served for so long starts again at once; one that ended sooner may do so again and again. */
+    /** A node that ran this long is restarted immediately. An earlier exit may be a crash loop. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RESTART_MILLIS = 3_000;
     private static final int TAIL_BYTES = 8 * 1024;
@@ -39,9 +39,9 @@ final class NodeProcess {
     private long startedNanos;
 
     /**
-     * @param number from 1 on
-     * @param directory where its configuration, its data and its log are
-     * @param directives that win over its configuration, asked for at each start
+     * @param number starts at 1
+     * @param directory contains the node's configuration, data and log
+     * @param directives supplies the overrides of the configuration at each start
      */
     NodeProcess(int number, Path directory, Supplier<List<String>> directives, UpBoard board, boolean restart) {
         this.number = number;
@@ -51,8 +51,8 @@ final class NodeProcess {
         this.directives = directives;
         List<String> ignored = EnvironmentDirectives.variables(System.getenv());
         if (number == 1 && !ignored.isEmpty()) {
-            board.say("'up' takes no directives from the environment: what " + String.join(", ", ignored)
-                    + " should say belongs into each " + directory.resolveSibling("node*").resolve(UpFiles.CONFIG));
+            board.say("'up' ignores directives in the environment: set " + String.join(", ", ignored)
+                    + " as directives in each " + directory.resolveSibling("node*").resolve(UpFiles.CONFIG));
         }
     }
 
@@ -67,7 +67,7 @@ final class NodeProcess {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        // Whoever waits for this service waits for the frontend.
+        // Only the parent notifies the service manager.
         builder.environment().remove("NOTIFY_SOCKET");
         Process started = builder.start();
         process = started;
@@ -78,8 +78,8 @@ final class NodeProcess {
 
     private void ended(Process ended) {
         if (isRemoved()) {
-            board.say("node " + number + " was removed from the cluster; what is in " + directory
-                    + " is not needed any more");
+            board.say("node " + number + " was removed from the cluster; its directory " + directory
+                    + " is no longer needed");
             board.down(number);
             return;
         }
@@ -92,24 +92,24 @@ final class NodeProcess {
         }
         long pauseMillis = settled ? 0 : RESTART_MILLIS;
         int status = ended.exitValue();
-        String how = status > 128 ? "was killed by signal " + (status - 128) : "ended with status " + status;
+        String how = status > 128 ? "was killed by signal " + (status - 128) : "exited with status " + status;
         String reason = status > 128 ? "" : lastWords();
-        String next = !restart ? "" : settled ? ", starts again" : ", starts again in " + RESTART_MILLIS / 1000 + " s";
+        String next = !restart ? "" : settled ? ", restarting" : ", restarting in " + RESTART_MILLIS / 1000 + " s";
         board.say("node " + number + " (pid " + ended.pid() + ") " + how + next + "; "
-                + (reason.isEmpty() ? "" : "it said: " + reason + "; ") + "its log: " + directory.resolve("log"));
+                + (reason.isEmpty() ? "" : "error: " + reason + "; ") + "log: " + directory.resolve("log"));
         board.down(number);
         if (restart) {
             Thread.ofVirtual().name("restart-" + number).start(() -> startAgain(pauseMillis));
         }
     }
 
-    /** Whether the cluster has gone on without it. */
+    /** Returns whether the node has been removed from the cluster. */
     boolean isRemoved() {
         try {
             ClusterMap map = StartMap.kept(directory);
             return map != null && map.node(NodeIdentity.loadOrCreate(directory, "")) == null;
         } catch (IOException | ConfigFile.ConfigException e) {
-            // It says so itself when it starts.
+            // The node reports this error itself when it starts.
             return false;
         }
     }
@@ -125,14 +125,14 @@ final class NodeProcess {
         }
     }
 
-    /** Why it ended, as far as its log tells: the sentence that a command fails with. Empty: nothing. */
+    /** Returns the last fatal error message in the node's log, or an empty string. */
     private String lastWords() {
         String mark = "balsa: ";
         try (SeekableByteChannel log = Files.newByteChannel(directory.resolve("log"))) {
             log.position(Math.max(0, log.size() - TAIL_BYTES));
             ByteBuffer tail = ByteBuffer.allocate(TAIL_BYTES);
             while (tail.hasRemaining() && log.read(tail) >= 0) {
-                // Until the end.
+                // Read to the end.
             }
             String text = new String(tail.array(), 0, tail.position(), StandardCharsets.UTF_8);
             return text.lines().filter(line -> line.startsWith(mark)).reduce("", (before, line) -> line)
@@ -142,12 +142,12 @@ final class NodeProcess {
         }
     }
 
-    /** How often it was started. */
+    /** Returns the number of times the node has been started. */
     synchronized int starts() {
         return starts;
     }
 
-    /** What its processor has done so far, in this life. */
+    /** Returns the CPU time of the current process. */
     synchronized Duration worked() {
         return process == null ? Duration.ZERO : process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
@@ -156,12 +156,12 @@ final class NodeProcess {
         return number;
     }
 
-    /** -1 = it does not run. */
+    /** Returns -1 if the node is not running. */
     synchronized long pid() {
         return process != null && process.isAlive() ? process.pid() : -1;
     }
 
-    /** Asks it to stop. */
+    /** Requests a graceful stop. */
     synchronized void stop() {
         stopping = true;
         if (process != null) {
@@ -169,7 +169,7 @@ final class NodeProcess {
         }
     }
 
-    /** Waits until it has stopped; kills it when the time is up. */
+    /** Waits for the process to exit, and kills it at the deadline. */
     void awaitStop(long deadlineNanos) {
         Process running;
         synchronized (this) {

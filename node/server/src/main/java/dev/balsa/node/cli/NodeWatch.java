@@ -7,10 +7,13 @@ import dev.balsa.node.config.NodeConfig;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** Asks one node again and again how it is, and tells the board. One thread each. */
+/** Polls the status of one node and reports it to the {@link UpBoard}. Each instance has its own thread. */
 final class NodeWatch implements Runnable {
     private static final int TIMEOUT_MILLIS = 1_000;
-    /** While a start or an outage is watched, and while all is well: a process that ends is heard of at once anyway. */
+    /**
+     * The polling intervals during startup or an outage, and in normal operation. A process exit is detected
+     * immediately in either case.
+     */
     private static final long PERIOD_MILLIS = 200;
 
     private static final long CALM_PERIOD_MILLIS = 1_000;

@@ -3,11 +3,11 @@ package dev.balsa.node.cli;
 import java.io.IOException;
 
 /**
- * Ends this process when the one that started it is gone, however that ended: the parent holds the other end of
- * standard input, and the system closes it. Stateless; one daemon thread.
+ * Exits this process when its parent exits for any reason. The parent holds the other end of standard input, which the
+ * operating system then closes. Stateless; uses one daemon thread.
  */
 final class ParentWatch {
-    /** A process that cannot stop in an orderly way within this time is stopped all the same. */
+    /** The process is halted if a graceful stop takes longer than this. */
     private static final long STOP_MAX_MILLIS = 5_000;
 
     private ParentWatch() {}
@@ -19,10 +19,10 @@ final class ParentWatch {
     private static void watch() {
         try {
             while (System.in.read() >= 0) {
-                // Nothing is ever said; only the end counts.
+                // The parent sends nothing; wait for end of file.
             }
         } catch (IOException e) {
-            // A broken pipe is an end, too.
+            // Treat a broken pipe as end of file.
         }
         Thread.ofPlatform().daemon().name("last-resort").start(() -> {
             try {

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code pidfile}: where scripts and supervisors find the number of this process while it runs. Functions. */
+/** Writes the {@code pidfile} for scripts and supervisors. Stateless. */
 final class PidFile {
     private static final Logger LOG = LoggerFactory.getLogger(PidFile.class);
 
     private PidFile() {}
 
     /**
-     * Writes it, if there is to be one; it goes when the process has ended well. Files that people have from Redis name
-     * places that only root may write to, so it is no reason not to start.
+     * Writes the file if one is configured; it is deleted on a clean exit. A failure is not fatal, because
+     * configurations copied from Redis often name a path that only root can write.
      */
     static void write(NodeConfig config) {
         String name = config.value("pidfile");
@@ -27,7 +27,7 @@ final class PidFile {
             Files.writeString(file, ProcessHandle.current().pid() + "\n");
             file.toFile().deleteOnExit();
         } catch (IOException e) {
-            LOG.warn("the pidfile is not written: {}", e.toString());
+            LOG.warn("cannot write the pidfile: {}", e.toString());
         }
     }
 }

@@ -17,36 +17,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a port is free, and if not who has it, as far as this system says.
+ * Checks whether a port is free, and identifies its owner where the operating system allows.
  *
- * <p>Systems give ports from a range of their own to connections that go out, and one of those may have the port that a
- * server wants. Such connections end, so they are waited for; a server is not. Stateless.
+ * <p>An outgoing connection may be using a server's port as its ephemeral port. The check waits for such a connection
+ * to close, but fails immediately if another server is listening. Stateless.
  */
 final class PortCheck {
-    /** In /proc/net/tcp, a socket that listens. */
+    /** The state of a listening socket in /proc/net/tcp. */
     private static final String LISTENING = "0A";
 
-    /** Ports below it are for root, as a rule. */
+    /** Ports below this one usually require root. */
     private static final int RESERVED = 1024;
 
     private static final long WAIT_MILLIS = 30_000;
     private static final long PERIOD_MILLIS = 200;
 
-    /** Who has a port: {@code  by redis-server (pid 812)}, or nothing if the system does not tell. */
+    /** The owner of a port. The name is {@code  by redis-server (pid 812)}, or empty if unknown. */
     private record Owner(boolean listens, String name) {}
 
     private PortCheck() {}
 
-    /** Whether {@code port} of this machine's loopback address can be listened on now. */
+    /** Returns whether {@code port} can be bound on the loopback address. */
     static boolean isFree(int port) {
         return problem(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)) == null;
     }
 
     /**
-     * Returns when {@code port} can be listened on.
+     * Returns when {@code port} can be bound.
      *
-     * @param what it is wanted for; in the message, as is {@code wayOut}
-     * @throws UserError if it is taken, or {@code host} is no address of this machine
+     * @param what the purpose of the port; it appears in the error message, as does {@code wayOut}
+     * @throws UserError if the port is in use, or {@code host} is not a local address
      */
     static void requireFree(String host, int port, String what, String wayOut) {
         requireFree(host, port, what, wayOut, WAIT_MILLIS);
@@ -60,7 +60,7 @@ final class PortCheck {
         while (problem != null) {
             Owner owner = owner(port);
             if (owner == null) {
-                // Whoever had it may have gone since.
+                // The owner may have released the port in the meantime.
                 problem = problem(address);
             }
             if (problem == null) {
@@ -68,13 +68,13 @@ final class PortCheck {
             }
             requireRight(host, address, what, problem, owner != null);
             if (owner == null || owner.listens || System.nanoTime() - deadline > 0) {
-                throw new UserError("port " + port + " (" + what + ") is taken"
+                throw new UserError("port " + port + " (" + what + ") is in use"
                         + (owner == null ? "" : owner.name) + ". " + wayOut + ".");
             }
             if (!told) {
                 told = true;
-                System.err.println("balsa: port " + port + " (" + what + ") is the end of a connection" + owner.name
-                        + " that goes out; waiting for it to end ...");
+                System.err.println("balsa: port " + port + " (" + what + ") is in use" + owner.name
+                        + " for an outgoing connection; waiting for it to close ...");
             }
             pause();
             problem = problem(address);
@@ -82,8 +82,8 @@ final class PortCheck {
     }
 
     /**
-     * Refuses what no waiting helps against. The system says why in its user's language, so that is told, and found out
-     * in other ways.
+     * Throws for errors that waiting cannot resolve. The system's message is localized, so it is shown to the user but
+     * the cause is also determined by other means.
      */
     private static void requireRight(String host, InetSocketAddress address, String what, String problem, boolean owned) {
         boolean here = problem(new InetSocketAddress(address.getAddress(), 0)) == null;
@@ -91,7 +91,7 @@ final class PortCheck {
                 || !owned && address.getPort() < RESERVED && !problem.contains("in use");
         if (!here || denied) {
             throw new UserError("cannot listen on " + host + " port " + address.getPort() + " (" + what + "): " + problem
-                    + (denied ? ": ports below " + RESERVED + " are for root" : ""));
+                    + (denied ? ": ports below " + RESERVED + " require root" : ""));
         }
     }
 
@@ -99,14 +99,14 @@ final class PortCheck {
         try {
             return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            throw new UserError("the host '" + host + "' (" + what + ") is unknown to this machine");
+            throw new UserError("the host '" + host + "' (" + what + ") cannot be resolved");
         }
     }
 
-    /** Why the system does not let anybody listen there, in its words; null: it does. */
+    /** Returns the system's error message if the address cannot be bound, otherwise null. */
     private static @Nullable String problem(InetSocketAddress address) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As the servers do: a connection of a former life that is still dying is no obstacle.
+            // Like the servers, ignore lingering connections of a previous process.
             socket.setReuseAddress(true);
             socket.bind(address);
             return null;
@@ -126,7 +126,7 @@ final class PortCheck {
         }
     }
 
-    /** Null: nobody that can be seen. One that listens comes before connections. */
+    /** Returns null if no owner is visible. A listening socket takes precedence over connections. */
     private static @Nullable Owner owner(int port) {
         String local = String.format(Locale.ROOT, ":%04X", port);
         Owner found = null;
@@ -140,7 +140,7 @@ final class PortCheck {
                     }
                 }
             } catch (IOException e) {
-                // No /proc: no name.
+                // Without /proc the owner is unknown.
             }
         }
         return found;
@@ -166,7 +166,7 @@ final class PortCheck {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            // Another user's process, or one that has just ended.
+            // The process belongs to another user or has just exited.
         }
         return false;
     }

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 record PortRange(int first, int last) {
     private static final Path LINUX = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
-    /** Linux' own choice. */
+    /** The Linux default. */
     static final PortRange USUAL = new PortRange(32_768, 60_999);
 
-    /** What this system takes for connections that go out and name no port of their own. */
+    /** Returns the system's ephemeral port range. */
     static PortRange outgoing() {
         try {
             String[] ends = Files.readString(LINUX, StandardCharsets.US_ASCII).strip().split("\\s+", -1);
@@ -22,7 +22,7 @@ record PortRange(int first, int last) {
         }
     }
 
-    /** Whether a port from {@code from} to {@code to} is one of these. */
+    /** Returns whether this range overlaps the ports from {@code from} to {@code to}. */
     boolean meets(int from, int to) {
         return from <= last && to >= first;
     }

@@ -12,21 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * What a server needs of its machine: a directory, and ports. Looked at before anything is begun, so that what is
- * missing is one sentence. Stateless.
- */
+/** Checks the data directory and the ports before startup, so that a problem is reported in one sentence. Stateless. */
 final class PreflightChecks {
-    private static final String OTHER_PORT = "Stop that, or choose another one with ";
+    private static final String OTHER_PORT = "Stop that process, or choose a different port with ";
 
     private PreflightChecks() {}
 
-    /** @throws UserError with the first thing that is missing */
+    /** @throws UserError for the first check that fails */
     static void check(NodeConfig config) {
         if (config.value("raft-log").equals("rocksdb")
                 && PreflightChecks.class.getResource("/org/rocksdb/RocksDB.class") == null) {
-            // It is larger than all the rest.
-            throw new UserError("this package is without RocksDB: leave raft-log at segments, or build it with "
+            // RocksDB is optional because it is larger than the rest of the package.
+            throw new UserError(
+                    "this package does not include RocksDB: set raft-log to segments, or build a package with "
                     + "deploy/package/build --with-rocksdb");
         }
         directory(config.dir());
@@ -38,32 +36,33 @@ final class PreflightChecks {
 
     private static void raftPort(NodeConfig config) {
         boolean alone = config.members().isEmpty();
-        // Who has no id yet is alone.
+        // A standalone server may not have an id yet.
         String self = alone ? "self" : config.nodeId();
         String host = config.raftBind();
         for (ClusterMap.Node node : StaticMap.of(config, self).nodes()) {
             host = host.isEmpty() && node.id().equals(self) ? node.host() : host;
         }
         PortCheck.requireFree(host, config.raftPort(), "raft-port, for replication",
-                alone ? OTHER_PORT + "--raft-port" : "Stop that, or name another one in every cluster-node line");
+                alone ? OTHER_PORT + "--raft-port"
+                        : "Stop that process, or change the port in every cluster-node line");
     }
 
-    /** Makes it if it is not there. */
+    /** Creates the directory if necessary, and checks that it is writable. */
     static void directory(Path directory) {
         try {
             DiskSync.createDirectories(directory);
         } catch (IOException e) {
-            throw new UserError("the directory " + directory + " cannot be made: " + IoErrors.reason(e));
+            throw new UserError("the directory " + directory + " cannot be created: " + IoErrors.reason(e));
         }
         if (!Files.isWritable(directory)) {
-            throw new UserError("the directory " + directory + " cannot be written to by this user");
+            throw new UserError("the directory " + directory + " is not writable by this user");
         }
     }
 
-    /** @param port none if it is not above 0 */
+    /** @param port not checked unless it is positive */
     static void ports(List<String> bind, int port, String directive) {
         for (String host : bind) {
-            // With a minus: only if it is there.
+            // A leading minus marks an optional address.
             if (port > 0 && !host.startsWith("-")) {
                 PortCheck.requireFree(
                         Bind.at(host, port).getHostString(), port, directive, OTHER_PORT + "--" + directive);

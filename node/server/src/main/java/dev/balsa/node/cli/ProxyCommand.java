@@ -10,23 +10,24 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa proxy}: a front of its own process. */
+/** {@code balsa proxy}: a frontend in its own process. */
 @Command(
         name = "proxy",
-        description = "Runs a front for plain clients that routes every command to the node that leads its slot.",
+        description = "Run a proxy for non-cluster clients, which routes each command to the leader of its slot.",
         customSynopsis = "balsa proxy [CONFIG-FILE] [--directive value ...]",
         footer = {
             "",
-            "The file names nodes to ask first: seeds 10.0.0.1:6380 10.0.0.2:6380 (their cluster ports); masterauth "
-                    + "is the",
-            "nodes' password, requirepass the clients'.",
+            "The directive seeds lists the cluster ports of the nodes to contact first, for example",
+            "'seeds 10.0.0.1:6380 10.0.0.2:6380'. masterauth is the secret for connecting to the nodes;",
+            "requirepass is the password for clients.",
             "",
             "Examples:",
             "  balsa proxy /etc/balsa/proxy.conf",
             "  balsa proxy proxy.conf --port 7000 --bind 0.0.0.0 --requirepass secret"
         })
 final class ProxyCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE", description = "The file, then directives that win over it.")
+    @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE",
+            description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 
     @Override
@@ -34,7 +35,7 @@ final class ProxyCommand extends Subcommand implements Callable<Integer> {
         return run(arguments);
     }
 
-    /** @param words a file, and directives that win over it */
+    /** @param words a file, and directives that override it */
     static int run(List<String> words) throws IOException {
         StartConfig given = StartConfig.of(words, System.getenv());
         ProxyConfig config = ProxyConfig.parse(given.lines(), given.file());

@@ -7,14 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts what serves without the parser of the command line, which would take a third of the time until a node answers.
- * The words of such commands are a file and directives, and none of its business. Stateless.
+ * Starts the server commands without picocli, which would take a third of the startup time. Their arguments are a file
+ * and directives, which picocli does not parse anyway. Stateless.
  */
 final class QuickStart {
-    /** A command that serves. */
+    /** A server command. */
     @FunctionalInterface
     interface Serving {
-        /** Returns the exit status when it was told to stop. */
+        /** Returns the exit status after the server has stopped. */
         int run(List<String> words) throws Exception;
     }
 
@@ -23,7 +23,7 @@ final class QuickStart {
 
     private QuickStart() {}
 
-    /** Runs a command that serves. @return its exit status; null: the words are for the parser */
+    /** Runs a server command and returns its exit status, or returns null if picocli must parse the arguments. */
     static @Nullable Integer run(String... arguments) {
         Serving command = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         List<String> words = List.of(arguments).subList(Math.min(1, arguments.length), arguments.length);
@@ -38,7 +38,10 @@ final class QuickStart {
         }
     }
 
-    /** It shows the help, and knows where options end. A file of arguments comes first: later it may be a password. */
+    /**
+     * Picocli handles help and the end-of-options marker. An argument file is recognized only as the first argument; a
+     * later one may be a password.
+     */
     private static boolean isForParser(String word) {
         return word.equals("-h") || word.equals("--help") || word.equals("--");
     }

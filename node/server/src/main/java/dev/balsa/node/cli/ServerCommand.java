@@ -19,23 +19,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "server",
         sortOptions = false,
-        description = "Runs one process with one replica, like redis-server: the directives are redis.conf's.",
+        description = "Run a standalone server, like redis-server. It accepts the directives of redis.conf.",
         customSynopsis = "balsa server [CONFIG-FILE] [--directive value ...]",
         footer = {
             "",
-            "Every directive of the file can be given as an argument, which then wins, and in the environment:",
-            "BALSA_MAXMEMORY=4gb, or BALSA_REQUIREPASS_FILE=/run/secrets/password for a secret.",
-            "A configuration that names cluster members makes it one of them, as 'balsa node' does.",
+            "Any directive can also be set in the environment, which overrides the file, or as an argument, which",
+            "overrides both: BALSA_MAXMEMORY=4gb, or BALSA_REQUIREPASS_FILE=/run/secrets/password for a secret.",
+            "If the configuration lists cluster members, the server runs as one of them, like 'balsa node'.",
             "",
             "Examples:",
             "  balsa server",
             "  balsa server --port 7000 --dir /var/lib/balsa",
             "  balsa server redis.conf --maxmemory 2gb --requirepass secret",
-            "  balsa server --appendfsync everysec       an answered write may be lost in a power cut"
+            "  balsa server --appendfsync everysec       a power failure can lose acknowledged writes"
         })
 final class ServerCommand extends Subcommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "CONFIG-FILE | --directive value",
-            description = "A file, then directives.")
+            description = "Configuration file, followed by directives that override it.")
     private List<String> arguments = new ArrayList<>();
 
     @Override
@@ -43,7 +43,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
         return run(arguments);
     }
 
-    /** @param words a file, and directives that win over it */
+    /** @param words a file, and directives that override it */
     static int run(List<String> words) throws Exception {
         if (!words.isEmpty() && List.of("-v", "--version").contains(words.getFirst())) {
             System.out.println(String.join(" ", new Version().getVersion()));
@@ -52,11 +52,12 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
         return run(StartConfig.of(words, System.getenv()).node());
     }
 
-    /** Runs a server alone, or a member of a cluster if the configuration names some. */
+    /** Runs a standalone server, or a cluster member if the configuration lists members. */
     static int run(NodeConfig given) throws Exception {
         if (given.value("daemonize").equals("yes") && !given.logFile().isEmpty()) {
-            // Who waits for the shell does not look into the log.
-            System.err.println("balsa: 'daemonize yes' has no effect: it stays in the foreground; the log is in "
+            // A user who is waiting for the shell prompt would not see this in the log file.
+            System.err.println(
+                    "balsa: 'daemonize yes' has no effect: the server stays in the foreground; the log is in "
                     + given.logFile());
         }
         PreflightChecks.directory(given.dir());
@@ -70,7 +71,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
         return status;
     }
 
-    /** @param joins hears where the cluster is that it is to join next; nothing of its data is left then */
+    /** @param joins receives the address of the cluster to join next, after the local data has been deleted */
     private static int serve(NodeConfig given, Consumer<String> joins) throws Exception {
         Joining joining = Joining.of(given);
         NodeConfig config = joining.config();

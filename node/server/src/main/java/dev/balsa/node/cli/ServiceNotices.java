@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd, or whoever else gave a {@code NOTIFY_SOCKET}, how a start goes: {@code READY=1} when clients are
- * served, and before that more time for as long as there is work, such as much data to read. Used by the main thread
- * and one of its own.
+ * Implements systemd's notification protocol on {@code NOTIFY_SOCKET}. Sends {@code READY=1} when clients can be
+ * served. Until then it extends the startup timeout while the process makes progress, for example while it loads a
+ * large data set. Used by the main thread and one background thread.
  */
 final class ServiceNotices {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNotices.class);
     private static final long LOOK_SECONDS = 5;
 
-    /** Who works less in that time waits for something that does not come. */
+    /** A process that uses less CPU time than this in one interval is considered stalled. */
     private static final Duration WORK = Duration.ofMillis(100);
 
     private final byte[] address;
@@ -31,18 +31,18 @@ final class ServiceNotices {
         this.address = address;
     }
 
-    /** What serves. */
+    /** The server to run. */
     interface Service {
         /** @param serving called when clients can be served */
         int run(Runnable serving) throws Exception;
     }
 
-    /** Runs {@code service} to its end, and tells who wants to know. */
+    /** Runs {@code service} to completion, and notifies the service manager if there is one. */
     static int follow(Service service) throws Exception {
         return follow(service, System.getenv("NOTIFY_SOCKET"));
     }
 
-    /** @param socket null, or empty: nobody wants to know */
+    /** @param socket null or empty if there is no service manager */
     static int follow(Service service, @Nullable String socket) throws Exception {
         if (socket == null || socket.isEmpty()) {
             return service.run(() -> {});
@@ -51,7 +51,7 @@ final class ServiceNotices {
             LOG.warn("NOTIFY_SOCKET cannot be used on this machine: set Type=exec in the unit");
             return service.run(() -> {});
         }
-        // An @ stands for the zero that begins a name outside of the file system.
+        // A leading @ represents the NUL byte of an abstract socket name.
         ServiceNotices notices = new ServiceNotices(socket.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8));
         Thread.ofPlatform().daemon().name("service-notices").start(notices::askForTime);
         try {
@@ -63,13 +63,13 @@ final class ServiceNotices {
 
     private void serving() {
         served.countDown();
-        say("READY=1\nSTATUS=serves clients");
+        say("READY=1\nSTATUS=ready to accept connections");
     }
 
     private void askForTime() {
         try {
             Duration before = worked();
-            say("STATUS=starts, and reads its data");
+            say("STATUS=starting and loading data");
             while (!served.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
                 Duration now = worked();
                 if (now.minus(before).compareTo(WORK) > 0) {
@@ -97,7 +97,7 @@ final class ServiceNotices {
                 socket.close();
             }
         } catch (IOException e) {
-            LOG.warn("NOTIFY_SOCKET does not take '{}': {}", text.replace('\n', ' '), e.toString());
+            LOG.warn("cannot send '{}' to NOTIFY_SOCKET: {}", text.replace('\n', ' '), e.toString());
         }
     }
 }

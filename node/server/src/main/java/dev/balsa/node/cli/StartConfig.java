@@ -10,18 +10,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process is started with, from all places where it may stand: the file, then the environment, then the
- * arguments. What comes later wins. Immutable.
+ * The startup configuration from all sources: the file, then the environment, then the arguments. Later sources take
+ * precedence. Immutable.
  *
- * @param file null: there is none
- * @param lines in that order
+ * @param file null if there is none
+ * @param lines the directives in that order
  */
 record StartConfig(@Nullable Path file, List<ConfigFile.Directive> lines) {
     private static final String INPUT = "-";
 
     /**
-     * @param words of the command line: a file if the first is no directive, then directives; a dash at either end is
-     *     standard input, which wins over the file
+     * @param words the command line: an optional file, then directives. A dash as the first or last word reads standard
+     *     input, which overrides the file
      */
     static StartConfig of(List<String> words, Map<String, String> environment) {
         boolean named = !words.isEmpty() && !words.getFirst().startsWith("-");
@@ -41,7 +41,7 @@ record StartConfig(@Nullable Path file, List<ConfigFile.Directive> lines) {
         return new StartConfig(file == null ? null : file.toAbsolutePath().normalize(), List.copyOf(lines));
     }
 
-    /** For a node, which also keeps to the memory that its container leaves it. */
+    /** Returns the node configuration, with a default {@code maxmemory} that fits the container's memory limit. */
     NodeConfig node() {
         List<ConfigFile.Directive> all = new ArrayList<>(lines);
         if (lines.stream().noneMatch(line -> line.name().equals("maxmemory"))) {

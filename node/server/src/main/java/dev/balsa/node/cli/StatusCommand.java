@@ -18,23 +18,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa status}: who leads what. */
+/** {@code balsa status}: nodes, groups and leaders. */
 @Command(
         name = "status",
         sortOptions = false,
-        description = "Shows nodes, groups, leaders and how far everyone is, as every node of the cluster says.",
+        description = "Show nodes, groups, leaders and replication lag, as reported by every node of the cluster.",
         footer = {
             "",
-            "A follower's number is how many log entries it is behind. Exit status: 0 when every node answers and "
-                    + "every",
-            "group is led, 1 otherwise.",
+            "The number shown for a follower is its lag in log entries. The exit status is 0 if every node",
+            "responds and every group has a leader, and 1 otherwise.",
             "",
             "Examples:",
             "  balsa status",
             "  balsa status --addr 10.0.0.1:6379 --json",
             "  balsa status --tls --cacert ca.crt --cert client.crt --key client.key --user ops",
             "  balsa status --watch",
-            "  balsa status && echo all is well"
+            "  balsa status && echo healthy"
         })
 final class StatusCommand extends Subcommand implements Callable<Integer> {
     /** The label of each warning, and its field in a node's status. */
@@ -47,11 +46,11 @@ final class StatusCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private AnyNode cluster;
 
-    @Option(names = "--json", description = "JSON instead of tables.")
+    @Option(names = "--json", description = "Print JSON instead of tables.")
     private boolean json;
 
     @Option(names = "--watch", arity = "0..1", paramLabel = "SECONDS", fallbackValue = "2", defaultValue = "0",
-            description = "Shows it again and again, each 2 seconds if nothing else is said, until Ctrl-C.")
+            description = "Refresh the output at this interval in seconds (2 if no value is given) until Ctrl-C.")
     private int seconds;
 
     @Override

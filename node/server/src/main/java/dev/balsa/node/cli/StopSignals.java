@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
 
 /**
- * SIGTERM and SIGINT end this process with status 0 after a clean stop, as they end redis-server. The JVM by itself
- * says 143 and 130, which a supervisor takes for a failure. What stops is the shutdown hooks' work; a hook that cannot
- * halts with another status. Stateless but for the signals that came.
+ * Makes SIGTERM and SIGINT exit with status 0 after a clean shutdown, like redis-server. The JVM's defaults are 143 and
+ * 130, which a supervisor treats as failures. The shutdown hooks perform the shutdown; a hook that fails halts with
+ * another status. The only state is whether a signal has arrived.
  */
 final class StopSignals {
     private static final AtomicBoolean COME = new AtomicBoolean();
 
     private StopSignals() {}
 
-    /** From now on. A signal that this process was started to ignore stays ignored. */
+    /** Installs the handlers. A signal that was ignored when the process started remains ignored. */
     static void endWell() {
         try {
-            // By reflection, because the compiler warns of this class and cannot be told that there is no other way.
+            // Use reflection, because the compiler's warning about this class cannot be suppressed.
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             for (String name : List.of("TERM", "INT")) {
@@ -31,13 +31,14 @@ final class StopSignals {
                         .invoke(null, signal.getConstructor(String.class).newInstance(name), stop);
             }
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
-            LoggerFactory.getLogger(StopSignals.class).debug("signals end this process with the JVM's status", e);
+            LoggerFactory.getLogger(StopSignals.class).debug(
+                    "cannot install signal handlers; using the JVM's exit status", e);
         }
     }
 
     private static void come(String name) {
         if (COME.getAndSet(true) && name.equals("INT")) {
-            // Who presses Ctrl-C again does not want to wait.
+            // A second Ctrl-C exits immediately.
             Runtime.getRuntime().halt(1);
         }
         System.exit(0);

@@ -10,15 +10,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa top}: a cluster at work. */
+/** {@code balsa top}: live activity of a cluster. */
 @Command(
         name = "top",
         sortOptions = false,
-        description = "Shows a cluster at work: requests, memory by how names of keys begin, what was slow, what "
-                + "happened.",
+        description = "Show live cluster activity: requests, memory by key prefix, slow requests and recent events.",
         footer = {
             "",
-            "On a terminal it goes on until Ctrl-C. The console in the browser shows the same and more.",
+            "The output refreshes until Ctrl-C. The web console shows the same information and more.",
             "",
             "Examples:",
             "  balsa top",
@@ -31,10 +30,11 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
     private AnyNode cluster;
 
     @Option(names = "--every", defaultValue = "2", paramLabel = "SECONDS",
-            description = "How long each picture stays (default ${DEFAULT-VALUE}).")
+            description = "Refresh interval in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--times", defaultValue = "0", paramLabel = "NUMBER", description = "How many pictures; 0: no end.")
+    @Option(names = "--times", defaultValue = "0", paramLabel = "NUMBER",
+            description = "Number of screens to print before exiting; 0 (the default) runs until Ctrl-C.")
     private int times;
 
     @Override

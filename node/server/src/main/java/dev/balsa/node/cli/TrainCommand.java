@@ -26,13 +26,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code balsa train}: a whole cluster and a server alone, all in this process, work for some seconds. The launcher
- * runs it with a JVM that writes down which classes and methods that takes, and starts servers with the record.
+ * {@code balsa train}: runs a cluster and a standalone server in this process under load for some seconds. The launcher
+ * runs it in a JVM that records the classes and methods used (an AOT cache), and starts servers with that cache.
  */
 @Command(
         name = "train",
-        description = "Lets Java learn what servers do, once after an installation: they start in half the time from "
-                + "then on, and serve twice as much in their first seconds. Takes half a minute.")
+        description = "Build the JVM's ahead-of-time cache. Run it once after installation; it takes about 30 seconds."
+                + " Servers then start in half the time and have twice the throughput in their first seconds.")
 final class TrainCommand extends Subcommand implements Callable<Integer> {
     private static final int START_SECONDS_MAX = 60;
     private static final int NODES = 3;
@@ -40,7 +40,8 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
     private static final int PORT_LAST = 29_000;
     private static final int PORT_STEP = 500;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "How long it works (default ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "20",
+            description = "Duration of the training load in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Override
@@ -60,7 +61,7 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
                     directory.resolve("alone"), false, false);
             NodeConfig server = NodeConfig.load(null, List.of("--dir", alone.directory().toString(), "--loglevel",
                     "warning", "--bind", alone.bind(), "--port", Integer.toString(alone.plainPort(1))));
-            say("Java has seen " + train(files.options().port(), configs, server) + " commands");
+            say("trained the JVM with " + train(files.options().port(), configs, server) + " commands");
             return 0;
         } finally {
             Directories.remove(directory);

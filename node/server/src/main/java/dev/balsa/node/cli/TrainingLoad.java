@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * The clients of {@code balsa train}. The JVM throws compiled code away when it takes a branch that it has never seen,
- * so they bring what a new server meets: connections that come and go, keys that are new, there or missing, single
- * commands and pipelines. A thread for each port.
+ * The clients of {@code balsa train}. The JVM discards compiled code when it takes a branch that was never profiled, so
+ * the load covers what a new server encounters: short-lived connections; new, existing and missing keys; single
+ * commands and pipelines. Uses one thread per port.
  */
 final class TrainingLoad {
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -20,11 +20,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster on this machine while it runs: the nodes as processes, the front in this one. Used by one thread; stopped
- * by any.
+ * A running local cluster: the nodes are child processes, and the proxy runs in this process. Used by one thread; any
+ * thread may stop it.
  */
 final class Up implements AutoCloseable {
-    /** A start may take as long as it likes while it gets on; so long it may stand still. */
+    /** The maximum time without progress during startup. The total startup time is unlimited. */
     private static final long STILL_MAX_MILLIS = 60_000;
     private static final long STOP_MAX_MILLIS = 12_000;
 
@@ -39,7 +39,7 @@ final class Up implements AutoCloseable {
     private final CountDownLatch stop = new CountDownLatch(1);
     private @Nullable Proxy frontend;
     private boolean closed;
-    /** Of the front; 0: none. */
+    /** The proxy's HTTP port, or 0 for none. */
     private int httpPort;
 
     Up(UpFiles files, PrintWriter out) {
@@ -76,7 +76,7 @@ final class Up implements AutoCloseable {
         }
         UpStart wait = new UpStart(board, nodes);
         if (!wait.awaitReady(STILL_MAX_MILLIS)) {
-            throw new UserError("the cluster does not start: " + wait.missing() + ". See " + options.directory()
+            throw new UserError("the cluster failed to start: " + wait.missing() + ". See " + options.directory()
                     + "/node*/log");
         }
         frontend = startFrontend();
@@ -86,15 +86,15 @@ final class Up implements AutoCloseable {
                 servesTls() ? files.clientOptions() : "", options.port()));
         if (httpPort != 0) {
             board.plain("console    http://127.0.0.1:" + httpPort);
-            board.plain("metrics    http://127.0.0.1:" + httpPort + "/metrics, of node i on port " + httpPort + "+i");
+            board.plain("metrics    http://127.0.0.1:" + httpPort + "/metrics; node i uses port " + httpPort + "+i");
         }
         board.startReporting();
         training.startIfRequested();
     }
 
     /**
-     * Where node {@code i} answers probes and Prometheus, unless its configuration says. Nobody has asked for it, so it
-     * is left out where somebody has the port.
+     * Returns the default HTTP port directive of node {@code i}, unless its configuration has one. The user did not
+     * request this port, so it is omitted if it is in use.
      */
     private List<String> httpDirectives(int i) {
         NodeConfig config = configs.get(i - 1);
@@ -102,16 +102,16 @@ final class Up implements AutoCloseable {
         return free ? List.of("--http-port", Integer.toString(options.httpPort(i))) : List.of();
     }
 
-    /** Never in a cluster that speaks TLS and nothing else. */
+    /** Always false in a TLS-only cluster. */
     private boolean isFreeForHttp(int port) {
         return !servesTls() && configs.stream().noneMatch(config -> config.raftPort() == port) && PortCheck.isFree(port);
     }
 
     private void checkPorts() {
         String other = files.holdsData()
-                ? "Stop that, or begin another cluster with another --port and another --dir"
-                : "Stop that, or give another --port";
-        PortCheck.requireFree(options.bind(), options.port(), "the front", other);
+                ? "Stop that process, or create another cluster with a different --port and --dir"
+                : "Stop that process, or use a different --port";
+        PortCheck.requireFree(options.bind(), options.port(), "the proxy", other);
         for (int i = 1; i <= options.nodes(); i++) {
             NodeConfig config = configs.get(i - 1);
             PortCheck.requireFree("127.0.0.1", config.clientPort(), "node " + i + " for clients", other);
@@ -123,7 +123,7 @@ final class Up implements AutoCloseable {
     private Proxy startFrontend() {
         httpPort = isFreeForHttp(options.httpPort(0)) ? options.httpPort(0) : 0;
         List<String> seeds = configs.stream().map(config -> "127.0.0.1:" + config.clusterPort()).toList();
-        // A password in the nodes' configuration is the front's, too.
+        // The proxy requires the same password as the nodes.
         String password = configs.getFirst().requirepass();
         FrontendSettings settings = new FrontendSettings().requirepass(password);
         try {
@@ -132,11 +132,11 @@ final class Up implements AutoCloseable {
                     (int) (STILL_MAX_MILLIS / 1000), tls(), null, settings);
             return Proxy.start(config, loops, this::stop);
         } catch (IOException e) {
-            throw new UserError("the front does not start: " + e.getMessage());
+            throw new UserError("the proxy failed to start: " + e.getMessage());
         }
     }
 
-    /** The front is as the first node. */
+    /** The proxy follows the configuration of the first node. */
     private boolean servesTls() {
         return configs.getFirst().port() == 0 && configs.getFirst().tlsPort() != 0;
     }
@@ -155,12 +155,12 @@ final class Up implements AutoCloseable {
         stop.await();
     }
 
-    /** Ends {@link #awaitStop}; any thread, also a signal's. */
+    /** Releases {@link #awaitStop}. Any thread may call this, including a signal handler. */
     void stop() {
         stop.countDown();
     }
 
-    /** Stops the front, then all nodes; leaves no process. */
+    /** Stops the proxy and then all nodes, and waits until their processes have exited. */
     @Override
     public synchronized void close() {
         if (closed) {

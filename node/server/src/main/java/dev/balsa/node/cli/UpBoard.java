@@ -14,12 +14,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What {@code balsa up} knows of its nodes, and tells when it changes. Thread-safe by its lock. */
+/** Tracks the state of the nodes of {@code balsa up}, and prints changes. Thread-safe (synchronized). */
 final class UpBoard {
     private record Lead(int node, long term) {}
 
     private final PrintWriter out;
-    /** Those of each node; before one has answered, those that the cluster is taken to have. */
+    /** The groups of each node. Until a node has replied, key 0 holds the expected groups. */
     private final Map<Integer, Set<Integer>> groups = new HashMap<>();
     private final Map<Integer, Lead> leads = new HashMap<>();
     private final Map<Integer, Long> terms = new HashMap<>();
@@ -37,23 +37,23 @@ final class UpBoard {
         out.flush();
     }
 
-    /** Prints a line as it is. */
+    /** Prints one line without the time. */
     synchronized void plain(String line) {
         out.println(line);
         out.flush();
     }
 
-    /** From now on changes are told one by one; until then they are the start. */
+    /** Starts printing individual changes, which are suppressed during startup. */
     synchronized void startReporting() {
         telling = true;
     }
 
-    /** Whether the start is over. */
+    /** Returns whether startup is complete. */
     synchronized boolean calm() {
         return telling;
     }
 
-    /** Node {@code number} has answered. */
+    /** Called with each status reply of node {@code number}. */
     synchronized void onReport(int number, NodeReport report) {
         if (up.add(number) && telling) {
             say("node " + number + " is up");
@@ -79,14 +79,14 @@ final class UpBoard {
         }
     }
 
-    /** Node {@code number} does not answer. */
+    /** Called when node {@code number} does not respond. */
     synchronized void down(int number) {
         if (up.remove(number) && telling) {
             say("node " + number + " is down");
         }
     }
 
-    /** Whether node {@code number} answers. */
+    /** Returns whether node {@code number} responds. */
     synchronized boolean isUp(int number) {
         return up.contains(number);
     }
@@ -95,12 +95,12 @@ final class UpBoard {
         return groups.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The groups that nobody leads. */
+    /** Returns the groups without a leader. */
     synchronized List<Integer> unled() {
         return all().stream().filter(group -> !leads.containsKey(group)).toList();
     }
 
-    /** Grows with each term that a node tells of: an election was held. */
+    /** Returns the sum of the groups' terms, which increases with each election. */
     synchronized long terms() {
         return terms.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -111,7 +111,7 @@ final class UpBoard {
         for (int group : all()) {
             Lead lead = leads.get(group);
             text.append(text.isEmpty() ? "" : ", ").append("group ").append(group).append(": ");
-            text.append(lead == null ? "nobody" : "node " + lead.node());
+            text.append(lead == null ? "none" : "node " + lead.node());
         }
         return text.toString();
     }

@@ -13,52 +13,51 @@ import picocli.CommandLine.Option;
 @Command(
         name = "up",
         sortOptions = false,
-        description = "Runs a whole cluster on this machine, and a front that plain clients connect to. Ctrl-C "
-                + "stops it; the same command resumes it.",
+        description = "Run a local cluster, with a proxy for non-cluster clients. Ctrl-C stops it; the same command"
+                + " restarts it with its data.",
         footer = {
             "",
-            "Node i listens on port+i for plain clients, on port+100+i for cluster-aware clients, and on "
-                    + "port+10000+i for",
-            "replication (on port+200+i if the system gives those ports to outgoing connections). Its configuration,",
-            "data and log are in DIR/nodei.",
+            "Node i listens on port+i for non-cluster clients, on port+100+i for cluster-aware clients, and on",
+            "port+10000+i for replication (port+200+i if that is in the system's ephemeral port range). Its",
+            "configuration, data and log are in DIR/nodei.",
             "",
             "Examples:",
             "  balsa up                                  then: redis-cli -p 6379 set greeting hello",
             "  balsa up --nodes 5 --groups 4 --port 7000 --dir /tmp/five",
-            "  balsa up --tls --dir /tmp/secret          certificates for clients are in /tmp/secret/tls",
-            "  redis-cli -c -p 6480 cluster shards       node 1 as a cluster-aware client sees it",
-            "  kill -9 <pid of a node>                   it comes back, and nothing that was answered is lost"
+            "  balsa up --tls --dir /tmp/secret          client certificates are in /tmp/secret/tls",
+            "  redis-cli -c -p 6480 cluster shards       query node 1 as a cluster-aware client",
+            "  kill -9 <pid of a node>                   the node restarts; no acknowledged write is lost"
         })
 final class UpCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--nodes",
-            description = "How many nodes (default 3, or as many as the directory has; more than that join the others)."
-                    + " Three survive the loss of one, five of two.")
+            description = "Number of nodes (default: 3, or the number in an existing directory). Additional nodes join"
+                    + " an existing cluster. Three nodes tolerate one failure, five tolerate two.")
     private @Nullable Integer nodes;
 
     @Option(names = "--groups", paramLabel = "<groups>",
-            description = "How many groups share the slots (default 1, the fastest on one machine). A directory "
-                    + "keeps the number that it began with.")
+            description = "Number of Raft groups of a new cluster (default: 1, the fastest on one machine). Use 'balsa"
+                    + " cluster groups' to change the number of an existing cluster.")
     private @Nullable Integer groups;
 
-    @Option(names = "--port", defaultValue = "6379", description = "The front's port (default ${DEFAULT-VALUE}).")
+    @Option(names = "--port", defaultValue = "6379", description = "Port of the proxy (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Option(names = "--bind", defaultValue = "127.0.0.1",
-            description = "The front's address (default ${DEFAULT-VALUE}); nodes listen on 127.0.0.1.")
+            description = "Address on which the proxy listens (default: ${DEFAULT-VALUE}). Nodes listen on 127.0.0.1.")
     @SuppressWarnings("NullAway.Init")
     private String bind;
 
     @Option(names = "--dir", defaultValue = ".balsa",
-            description = "Where everything is kept (default ${DEFAULT-VALUE}).")
+            description = "Directory for the configuration, data and logs of all nodes (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
     @Option(names = "--tls",
-            description = "A new cluster speaks TLS on every port, by certificates of an authority made for it alone: "
-                    + "see DIR/tls.")
+            description = "Create the cluster with TLS on every port. A private CA and certificates are generated in"
+                    + " DIR/tls.")
     private boolean tls;
 
-    @Option(names = "--no-restart", description = "Leaves a node that died down.")
+    @Option(names = "--no-restart", description = "Do not restart a node that exits.")
     private boolean noRestart;
 
     @Override
@@ -73,7 +72,7 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
         quiet();
         PrintWriter out = spec.commandLine().getOut();
         try (Up up = new Up(UpFiles.open(options), out)) {
-            // Ctrl-C and SIGTERM: the hook returns when nothing is left running.
+            // On Ctrl-C and SIGTERM, the hook returns after all nodes have stopped.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(up), "stop"));
             StopSignals.endWell();
             up.start();

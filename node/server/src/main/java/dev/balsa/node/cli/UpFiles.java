@@ -32,9 +32,9 @@ import java.util.stream.Stream;
 final class UpFiles implements AutoCloseable {
     static final String CONFIG = "node.conf";
 
-    /** Of all nodes together. */
+    /** The total for all nodes. */
     private static final long SNAPSHOT_BYTES_PER_SECOND = 100L << 20;
-    /** Of a new cluster: one may be lost. */
+    /** The default size of a new cluster, which tolerates one failure. */
     private static final int NODES = 3;
     private static final String TLS = "tls";
     private static final Duration CERTIFICATES_VALID = Duration.ofDays(3650);
@@ -47,7 +47,7 @@ final class UpFiles implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Takes the directory, makes what is missing, and checks that what is there fits. */
+    /** Locks the directory, creates missing files, and checks that the existing ones match the options. */
     static UpFiles open(UpOptions options) {
         UpFiles files = new UpFiles(options, DirectoryLock.take(options.directory()));
         try {
@@ -69,7 +69,7 @@ final class UpFiles implements AutoCloseable {
         }
         if (found == 0 && holdsData()) {
             throw new UserError(config(1) + " is missing, though other nodes have data: copy " + config(2)
-                    + " there, and make node-id in it the id of the first cluster-node line");
+                    + " there, and set its node-id to the id in the first cluster-node line");
         }
         if (options.nodes() == UpOptions.AS_BOOTSTRAPPED) {
             options = options.withNodes(found > 0 && holdsData() ? found : NODES);
@@ -79,7 +79,7 @@ final class UpFiles implements AutoCloseable {
             options = options.withGroups(found > 0 && holdsData() ? groups() : 1);
         }
         if (found == 0 || !holdsData() && (found != options.nodes() || !fits())) {
-            // Who was told that a port is taken comes again with another one.
+            // No data exists yet, for example because a port was in use and the user retries with another.
             for (int i = found; i >= 1; i--) {
                 Files.delete(config(i));
             }
@@ -89,12 +89,12 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
-    /** What was asked for, with the number of groups that the directory has. */
+    /** Returns the options, with the defaults resolved from the directory. */
     UpOptions options() {
         return options;
     }
 
-    /** Whether any node has ever begun its work here. */
+    /** Returns whether any node has ever started in this directory. */
     boolean holdsData() {
         return IntStream.rangeClosed(1, UpOptions.NODES_MAX)
                 .anyMatch(i -> Files.exists(options.nodeDirectory(i).resolve(NodeIdentity.FILE)));
@@ -115,17 +115,16 @@ final class UpFiles implements AutoCloseable {
         if (options.tls()) {
             makeCertificates();
         }
-        // The last one first: a directory without node1/node.conf was not finished, and is begun again.
+        // Write node1/node.conf last: a directory without it is incomplete and is bootstrapped again.
         for (int i = options.nodes(); i >= 1; i--) {
             List<String> lines = new ArrayList<>(List.of(
-                    "# Node " + i + " of a cluster on this machine. Written once by 'balsa up'; what you change "
-                            + "here stays.",
-                    "# 'balsa node node.conf' in this directory runs it alone.",
+                    "# Node " + i + " of a cluster on this machine. Written once by 'balsa up'; your changes are kept.",
+                    "# 'balsa node node.conf' in this directory runs only this node.",
                     "node-id " + ids.get(i - 1),
                     "dir .",
                     "groups " + options.groups(),
                     "cluster-secret " + secret,
-                    "# All nodes write to one disk here, and the log must not wait for it.",
+                    "# All nodes share one disk, and snapshots must not delay log writes.",
                     "snapshot-bytes-per-second-max " + SNAPSHOT_BYTES_PER_SECOND / options.nodes()));
             lines.addAll(options.tls() ? tlsLines(i) : List.of());
             lines.addAll(members);
@@ -150,8 +149,8 @@ final class UpFiles implements AutoCloseable {
     }
 
     /**
-     * One certificate for all nodes and the frontend, and one for clients; the authority's key is forgotten. Who has
-     * certificates of his own puts them there before.
+     * Creates one certificate for all nodes and the proxy, and one for clients, and discards the CA's key. Does nothing
+     * if the user has supplied certificates.
      */
     private void makeCertificates() throws IOException {
         Path directory = DiskSync.createDirectories(options.directory().resolve(TLS));
@@ -168,14 +167,15 @@ final class UpFiles implements AutoCloseable {
         authority.issue(directory, "client", List.of());
     }
 
-    /** What redis-cli and the tools take to connect to such a cluster, and a blank. */
+    /** Returns the TLS options for redis-cli and the tools, followed by a space. */
     String clientOptions() {
         return "--tls --cacert " + tlsFile("ca.crt") + " --cert " + tlsFile("client.crt") + " --key "
                 + tlsFile("client.key") + " ";
     }
 
     /**
-     * It holds the cluster's secret. On the disk before any node has data there, which nobody would find without it.
+     * Writes a configuration that only the owner can read, because it contains the cluster secret. Syncs it before any
+     * node writes data, which would be unusable without it.
      */
     private static void writePrivately(Path file, List<String> lines) throws IOException {
         if (!Files.exists(file)) {
@@ -189,8 +189,8 @@ final class UpFiles implements AutoCloseable {
     private void checkFits(int found) throws IOException {
         NodeConfig first = config(1, List.of());
         if (options.tls() && !first.tlsCluster()) {
-            throw new UserError(options.directory() + " holds a cluster without TLS. Set it up in its node.conf files, "
-                    + "or begin another one with another --dir.");
+            throw new UserError(options.directory() + " contains a cluster without TLS. Configure TLS in its node.conf"
+                    + " files, or create a new cluster with a different --dir.");
         }
         if (port(first) != options.port() && found == options.nodes() && groups() == options.groups()) {
             move();
@@ -201,12 +201,12 @@ final class UpFiles implements AutoCloseable {
             return;
         }
         if (!fits() || found != options.nodes()) {
-            throw new UserError(options.directory() + " holds a cluster of " + found + " nodes and " + groups()
+            throw new UserError(options.directory() + " contains a cluster of " + found + " nodes and " + groups()
                     + " groups on port "
                     + port + ". Resume it with\n  balsa up --nodes " + found + " --groups " + groups()
                     + " --port " + port + " --dir "
-                    + options.directory() + "\nor begin another one with another --dir, or delete this directory "
-                    + "and its data.");
+                    + options.directory() + "\nor create a new cluster with a different --dir, or delete this"
+                    + " directory and its data.");
         }
     }
 
@@ -215,8 +215,8 @@ final class UpFiles implements AutoCloseable {
     }
 
     /**
-     * The cluster goes to other ports: the lines of its configurations that name those which {@link #bootstrap} set are
-     * changed, and nothing else. The first node's is the last, so that what was not finished is done again.
+     * Moves the cluster to other ports. Changes only the lines with the ports that {@link #bootstrap} set. The first
+     * node's file is changed last, so that an interrupted move is repeated.
      */
     private void move() throws IOException {
         PortRange outgoing = PortRange.outgoing();
@@ -237,7 +237,10 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
-    /** How many groups there are: since their number was changed the nodes' own maps say so. */
+    /**
+     * Returns the current number of groups: from the nodes' newest saved map if there is one, otherwise from the
+     * configuration.
+     */
     private int groups() throws IOException {
         ClusterMap newest = ClusterMap.EMPTY;
         for (int i = 1; Files.exists(config(i)); i++) {
@@ -247,7 +250,7 @@ final class UpFiles implements AutoCloseable {
         return newest.groups().isEmpty() ? config(1, List.of()).groups() : newest.groups().size();
     }
 
-    /** Whether the cluster that is here is the one that was asked for, whatever the number of its nodes. */
+    /** Returns whether the existing cluster matches the options, apart from the number of nodes. */
     private boolean fits() throws IOException {
         NodeConfig first = config(1, List.of());
         return !first.members().isEmpty() && groups() == options.groups()
@@ -255,8 +258,8 @@ final class UpFiles implements AutoCloseable {
     }
 
     /**
-     * More nodes than before: the new ones name all, find out that the others have a cluster, and join it. The last one
-     * comes first, so that what was not finished is done again.
+     * Adds nodes. Their configurations list all members, so they discover the existing cluster and join it. The last
+     * node's file is written first, so that an interrupted run is repeated.
      */
     private void grow(int found) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(config(found)));
@@ -282,7 +285,7 @@ final class UpFiles implements AutoCloseable {
         }
     }
 
-    /** The frontend's. */
+    /** Returns the proxy's port. */
     private static int port(NodeConfig first) {
         return first.members().isEmpty() ? 0 : first.members().getFirst().port() - 1;
     }
@@ -300,7 +303,7 @@ final class UpFiles implements AutoCloseable {
         return options.nodeDirectory(i).resolve(CONFIG);
     }
 
-    /** What the nodes were configured to, in their order. */
+    /** Returns the configurations of the nodes, in order. */
     List<NodeConfig> configs() {
         List<NodeConfig> configs = new ArrayList<>();
         for (int i = 1; i <= options.nodes(); i++) {

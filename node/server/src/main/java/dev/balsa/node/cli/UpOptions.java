@@ -6,21 +6,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What {@code balsa up} was asked for. Immutable.
+ * The options of {@code balsa up}. Immutable.
  *
- * @param nodes {@link #AS_BOOTSTRAPPED}: as many as the directory has, three in a new one
- * @param groups {@link #AS_BOOTSTRAPPED}: as many as the directory has, one in a new one
- * @param port of the frontend; the nodes' ports follow from it
- * @param directory absolute
- * @param tls whether a new cluster speaks TLS, and nothing else
- * @param restart whether a node that died is started again
+ * @param nodes {@link #AS_BOOTSTRAPPED} for the directory's current number, or three in a new directory
+ * @param groups {@link #AS_BOOTSTRAPPED} for the directory's current number, or one in a new directory
+ * @param port the proxy's port, from which the nodes' ports are derived
+ * @param directory an absolute path
+ * @param tls whether a new cluster uses only TLS
+ * @param restart whether a node that exits is restarted
  */
 record UpOptions(int nodes, int groups, int port, String bind, Path directory, boolean tls, boolean restart) {
     static final int AS_BOOTSTRAPPED = 0;
     static final int NODES_MAX = NamedMembers.CLUSTER_DISTANCE - 1;
     private static final int HTTP_DISTANCE = 200;
     private static final int RAFT_DISTANCE = 10_000;
-    /** Of the Raft ports where those at the usual distance may be taken by connections that go out. */
+    /** Alternative offsets of the Raft ports, used if the usual offset falls in the ephemeral port range. */
     private static final List<Integer> OTHER_RAFT_DISTANCES = List.of(200, -RAFT_DISTANCE);
 
     UpOptions withNodes(int count) {
@@ -31,7 +31,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return new UpOptions(nodes, count, port, bind, directory, tls, restart);
     }
 
-    /** Port of node {@code i} (from 1 on) for plain clients. */
+    /** Returns the port of node {@code i} (starting at 1) for non-cluster clients. */
     int plainPort(int i) {
         return port + i;
     }
@@ -40,7 +40,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return port + NamedMembers.CLUSTER_DISTANCE + i;
     }
 
-    /** @param outgoing ports that the system gives to connections that go out, so that a server may find them taken */
+    /** @param outgoing the system's ephemeral ports, which outgoing connections may occupy */
     int raftPort(int i, PortRange outgoing) {
         int distance = RAFT_DISTANCE;
         for (int other : OTHER_RAFT_DISTANCES) {
@@ -51,7 +51,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return port + distance + i;
     }
 
-    /** Port for probes and metrics of node {@code i}; 0: of the frontend. */
+    /** Returns the HTTP port of node {@code i}, or of the proxy for 0. */
     int httpPort(int i) {
         return port + HTTP_DISTANCE + i;
     }
@@ -60,7 +60,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         return directory.resolve("node" + i);
     }
 
-    /** Refuses what cannot work, and says what can. */
+    /** Rejects values that are out of range. */
     void check() {
         if (nodes != AS_BOOTSTRAPPED && (nodes < 1 || nodes >= NamedMembers.CLUSTER_DISTANCE)) {
             throw new UserError("--nodes must be from 1 to " + (NamedMembers.CLUSTER_DISTANCE - 1) + ", not " + nodes);
@@ -71,7 +71,7 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         int portMax = 65_535 - RAFT_DISTANCE - nodes;
         if (port < 1 || port > portMax) {
             throw new UserError("--port must be from 1 to " + portMax
-                    + ", because node ports are counted up from it, not " + port);
+                    + ", because node ports are derived from it, not " + port);
         }
     }
 }

@@ -6,17 +6,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The wait for nodes that start. On a machine with much else to do, or with much data, that takes its time: it goes on
- * as long as the nodes get on, and says now and then what is missing. Used by one thread.
+ * Waits for the nodes to start. Startup can be slow on a busy machine or with much data, so the wait continues as long
+ * as the nodes make progress, and periodically prints what is missing. Used by one thread.
  */
 final class UpStart {
     private static final long PERIOD_MILLIS = 50;
     private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** So much work is a step forward; a node that only waits for others does less in a minute. */
+    /** This much CPU time counts as progress. A node that only waits for others uses less in a minute. */
     private static final long STEP_SECONDS = 5;
 
-    /** A node that ends so often of itself will not do better the next time. */
+    /** Startup fails after a node has exited this many times. */
     private static final int STARTS_MAX = 3;
 
     private final UpBoard board;
@@ -35,10 +35,10 @@ final class UpStart {
     }
 
     /**
-     * Waits until every node answers and every group is led.
+     * Waits until every node responds and every group has a leader.
      *
-     * @param stillMaxMillis how long nothing may get on
-     * @return whether that came to pass
+     * @param stillMaxMillis the maximum time without progress
+     * @return whether the cluster became ready
      */
     boolean awaitReady(long stillMaxMillis) throws InterruptedException {
         long moved = nanos.getAsLong();
@@ -64,23 +64,23 @@ final class UpStart {
         return true;
     }
 
-    /** Changes whenever something gets on. */
+    /** Returns a value that changes whenever there is progress. */
     private long steps() {
         long steps = board.terms() - board.unled().size();
         for (NodeProcess node : nodes) {
-            // What one does that serves is no step, and neither is what one does that fails again and again.
+            // CPU time does not count as progress for a node that is already up or is in a crash loop.
             steps += board.isUp(node.number()) ? 1_000_000
                     : node.starts() > 1 ? 0 : node.worked().toSeconds() / STEP_SECONDS;
         }
         return steps;
     }
 
-    /** What is not there yet, for people; empty: nothing. */
+    /** Describes what is not ready yet; empty if the cluster is ready. */
     String missing() {
         List<String> missing = new ArrayList<>();
         for (NodeProcess node : nodes) {
             if (!board.isUp(node.number())) {
-                missing.add("node " + node.number() + " does not answer");
+                missing.add("node " + node.number() + " is not responding");
             }
         }
         board.unled().forEach(group -> missing.add("group " + group + " has no leader"));

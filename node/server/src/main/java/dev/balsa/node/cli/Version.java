@@ -2,9 +2,9 @@ package dev.balsa.node.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code balsa --version} prints. Stateless. */
+/** The output of {@code balsa --version}. Stateless. */
 final class Version implements IVersionProvider {
-    /** Of this build; {@code development} when it was not built by Maven. */
+    /** Returns the version of this build, or {@code development} if it was not built by Maven. */
     static String balsa() {
         return dev.balsa.node.metrics.Versions.BALSA;
     }

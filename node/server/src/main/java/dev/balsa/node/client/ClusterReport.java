@@ -19,26 +19,26 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What every node of a cluster says of itself, asked at the same time. Immutable. */
+/** The status of every node of a cluster, queried concurrently. Immutable. */
 public record ClusterReport(ClusterMap map, List<Answer> answers) {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     /**
-     * @param report null: it did not answer
-     * @param problem why, or empty
-     * @param more answers to further questions, as maps, lists, texts and numbers; what it does not know is a text
+     * @param report null if the node did not respond
+     * @param problem the reason for that, or empty
+     * @param more the replies to additional commands, as maps, lists, strings and numbers; an error reply is a string
      */
     public record Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem, List<Object> more) {
         public Answer(ClusterMap.Node node, @Nullable NodeReport report, String problem) {
             this(node, report, problem, List.of());
         }
 
-        /** The answer to a further question, if it is a map; else an empty one. */
+        /** Returns the reply to an additional command if it is a map, otherwise an empty report. */
         public NodeReport extraReport(int question) {
             return new NodeReport(question < more.size() ? NodeReport.map(more.get(question)) : Map.of());
         }
 
-        /** The answer to a further question, if it is a list; else an empty one. */
+        /** Returns the reply to an additional command if it is a list, otherwise an empty list. */
         public List<?> list(int question) {
             return question < more.size() && more.get(question) instanceof List<?> items ? items : List.of();
         }
@@ -47,7 +47,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     /**
      * A group as its leader sees it.
      *
-     * @param leader null: no node says that it leads
+     * @param leader null if no node reports being the leader
      */
     public record Lead(ClusterMap.Group group, ClusterMap.@Nullable Node leader, @Nullable NodeReport report) {}
 
@@ -56,9 +56,9 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     }
 
     /**
-     * Asks {@code address} who is there, then everyone.
+     * Fetches the map from {@code address}, then queries every node in it.
      *
-     * @param questions further ones, to each node
+     * @param questions additional commands to send to each node
      */
     public static ClusterReport ask(String address, ConnectOptions access, List<List<String>> questions) {
         ClusterMap map;
@@ -76,15 +76,15 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         return new ClusterReport(map, answers.stream().map(Future::resultNow).toList());
     }
 
-    /** The map that a server goes by. */
+    /** Fetches a server's current cluster map. */
     public static ClusterMap map(RespClient client, String address) throws IOException {
         if (!(client.ask(InternalCommand.MAP.array()) instanceof RespReply.Bulk(byte[] bytes))) {
-            throw new UserError(address + " does not know its cluster");
+            throw new UserError(address + " returned no cluster map");
         }
         return ClusterMapCodec.decode(bytes);
     }
 
-    /** Where a node is asked about itself. */
+    /** Returns the address for status queries to a node. */
     public static String addressOf(ClusterMap.Node node) {
         return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();
     }
@@ -108,7 +108,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         return NodeReport.of(client.ask(InternalCommand.STATUS.array()));
     }
 
-    /** For each group the node that leads it in the highest term. */
+    /** Returns for each group the node that leads it in the highest term. */
     public List<Lead> leads() {
         List<Lead> leads = new ArrayList<>();
         for (ClusterMap.Group group : map.groups()) {
@@ -127,9 +127,9 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
     }
 
     /**
-     * The node that people mean: by its number in the tables, an address, a host or its id.
+     * Resolves a node by its number in the tables, its address, its host or its id.
      *
-     * @throws UserError if it is none, or could be several
+     * @throws UserError if no node or more than one matches
      */
     public ClusterMap.Node node(String name) {
         List<ClusterMap.Node> nodes = map.nodes();
@@ -149,12 +149,12 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
                 .map(ClusterMap.Node::clusterAddress)
                 .collect(Collectors.joining(", "));
         throw new UserError((found.isEmpty() ? "no node is called '" : "more than one node is called '") + name
-                + "': say one of " + all + ", or its number in 'balsa status'");
+                + "': use one of " + all + ", or its number in 'balsa status'");
     }
 
-    /** The groups that are not led, or still have a node as their leader or member, whatever the map says. */
+    /** Returns the groups that have no leader or still have the node as a Raft member, regardless of the map. */
     public List<Integer> counting(ClusterMap.Node node) {
-        // A leader calls one that is not in the map by its address.
+        // A leader reports a member that is not in the map by its address.
         Set<String> names = Set.of(node.id(), node.raftAddress());
         return leads().stream()
                 .filter(lead -> lead.leader() == null || lead.report() == null || names.contains(lead.leader().id())
@@ -162,7 +162,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
                 .map(lead -> lead.group().id()).toList();
     }
 
-    /** Whether every node answers and every group is led. */
+    /** Returns whether every node responds and every group has a leader. */
     public boolean healthy() {
         return answers.stream().allMatch(answer -> answer.report() != null)
                 && leads().stream().allMatch(lead -> lead.leader() != null);

@@ -13,11 +13,11 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tool connects with. Immutable.
+ * The credentials and TLS settings of a tool. Immutable.
  *
- * @param user empty: the default one
- * @param password empty: none is given
- * @param tls null: in the clear
+ * @param user empty for the default user
+ * @param password empty for none
+ * @param tls null for plaintext
  * @param verifiesHost whether the server's certificate must name the host
  */
 public record ConnectOptions(String user, String password, @Nullable SSLContext tls, boolean verifiesHost) {
@@ -38,14 +38,14 @@ public record ConnectOptions(String user, String password, @Nullable SSLContext 
         return socket;
     }
 
-    /** To the cluster port of a node, as one that belongs to its cluster. */
+    /** Returns the options for connecting to a node's cluster port as a member of its cluster. */
     public static ConnectOptions link(NodeConfig config) throws IOException {
         String proof = new String(LinkSecret.proof(config.clusterSecret()), StandardCharsets.US_ASCII);
         return new ConnectOptions(LinkSecret.USER, proof,
                 config.tlsCluster() ? Tls.forTools(TlsConfig.of(config::value), false) : null);
     }
 
-    /** Without the password: records end up in logs. */
+    /** Omits the password, because records end up in logs. */
     @Override
     public String toString() {
         return "Access[user=" + user + ", tls=" + (tls != null) + "]";

@@ -8,35 +8,35 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Who leads a group, and runs commands in it; the first group keeps what the cluster shares. Used by one thread. */
+/** Finds the leader of a group and runs commands on it. Group 0 stores the cluster's metadata. Used by one thread. */
 public final class GroupLeader {
     public static final int PAUSE_MILLIS = 300;
     private static final int TIMEOUT_MILLIS = 5_000;
-    /** A new leader is found in less. */
+    /** Enough attempts to outlast an election. */
     private static final int ATTEMPTS = 10;
 
     private final int group;
     private final Supplier<ClusterReport> reports;
     private final ConnectOptions access;
 
-    /** @param reports says anew who leads */
+    /** @param reports supplies a fresh report, to find the current leader */
     public GroupLeader(int group, Supplier<ClusterReport> reports, ConnectOptions access) {
         this.group = group;
         this.reports = reports;
         this.access = access;
     }
 
-    /** Nobody can say it now; a moment later somebody may. */
+    /** No leader is available; a retry may succeed. */
     public static final class NoAnswer extends UserError {
         NoAnswer(String last) {
-            super("the cluster cannot answer: " + last);
+            super("the cluster is unavailable: " + last);
         }
     }
 
     /**
-     * Has its leader run a command.
+     * Runs a command on the group's leader.
      *
-     * @throws UserError its error reply
+     * @throws UserError with the text of an error reply
      * @throws NoAnswer if no leader is found
      */
     public RespReply ask(byte[]... command) throws IOException, InterruptedException {
@@ -45,10 +45,10 @@ public final class GroupLeader {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ClusterMap.Node leader = reports.get().leads().stream()
                     .filter(lead -> lead.group().id() == group).findFirst()
-                    .orElseThrow(() -> new NoAnswer("group " + group + " has ended")).leader();
+                    .orElseThrow(() -> new NoAnswer("group " + group + " has been removed")).leader();
             if (leader != null && leader.clusterPort() == 0) {
-                throw new UserError("the server at " + ClusterReport.addressOf(leader) + " takes such commands on its"
-                        + " cluster-port only, and has none: set it and start the server again");
+                throw new UserError("the server at " + ClusterReport.addressOf(leader) + " has no cluster-port, which"
+                        + " this command requires: set it and restart the server");
             }
             if (leader != null) {
                 try (RespClient client = RespClient.open(leader.clusterAddress(), access, TIMEOUT_MILLIS)) {

@@ -17,8 +17,8 @@ public final class IoErrors {
         return switch (e) {
             case AccessDeniedException file -> file.getFile() + ": permission denied";
             case NoSuchFileException file -> file.getFile() + ": no such file or directory";
-            case NotDirectoryException file -> file.getFile() + " is no directory";
-            case FileAlreadyExistsException file -> file.getFile() + " is there already, and is no directory";
+            case NotDirectoryException file -> file.getFile() + " is not a directory";
+            case FileAlreadyExistsException file -> file.getFile() + " already exists and is not a directory";
             case FileSystemException file when file.getReason() != null -> file.getFile() + ": " + file.getReason();
             case UnknownHostException host -> "the host " + host.getMessage() + " is unknown";
             default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

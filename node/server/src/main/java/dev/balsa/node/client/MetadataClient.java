@@ -36,7 +36,7 @@ public final class MetadataClient {
         return ClusterSpec.of(compareAndSet(InternalCommand.SET_SPEC, ClusterSpec.NONE.toBytes()).current);
     }
 
-    /** Returns false if the change is in force already. A dry run only validates the change. */
+    /** Returns false if the change is already in effect. A dry run only validates the change. */
     public boolean apply(SpecChange change, boolean dryRun) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
         ClusterSpec spec = spec();
@@ -54,10 +54,10 @@ public final class MetadataClient {
         }
     }
 
-    /** Returns the map in force. */
+    /** Applies the change and returns the resulting map. */
     public ClusterMap apply(MapChange change) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
-        ClusterVersions.requireField(report, "map-epoch", "follow when nodes come and go");
+        ClusterVersions.requireField(report, "map-epoch", "apply membership changes");
         ClusterVersions.requireResharding(report);
         ClusterMap map = report.map();
         for (int i = 0; i < ATTEMPTS; i++) {
@@ -71,7 +71,7 @@ public final class MetadataClient {
                 return map;
             }
         }
-        throw new UserError("the cluster's nodes are being changed by others, too: try again");
+        throw new UserError("the cluster map is being changed concurrently: retry");
     }
 
     private Attempt compareAndSet(InternalCommand command, byte[] next) throws IOException, InterruptedException {

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a report says of who is up to date, as the leaders of the groups see it. Stateless. */
+/** Determines from a report which replicas are up to date, as seen by the group leaders. Stateless. */
 public final class ReplicaHealth {
     private ReplicaHealth() {}
 
-    /** Why a node must not stop now, null: it may. A node alone leaves nobody behind. */
+    /** Returns the reason why a node must not stop now, or null if it may. A standalone node may always stop. */
     public static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
         for (ClusterReport.Lead lead : report.leads()) {
             List<String> members = lead.group().members();
             String group = "group " + lead.group().id();
             if (members.size() == 1) {
                 if (report.map().nodes().size() > 1 && members.contains(node.id())) {
-                    return group + " is on no other node. First: balsa cluster replicas 3";
+                    return group + " has no replica on another node. First run: balsa cluster replicas 3";
                 }
                 continue;
             }
@@ -38,14 +38,14 @@ public final class ReplicaHealth {
                 }
             }
             if (left <= members.size() / 2) {
-                return group + " would be left without a majority: "
-                        + (faults.isEmpty() ? "it has " + members.size() + " members only" : String.join(", ", faults));
+                return group + " would lose its quorum: "
+                        + (faults.isEmpty() ? "it has only " + members.size() + " members" : String.join(", ", faults));
             }
         }
         return null;
     }
 
-    /** Whether a node has everything that its groups have. */
+    /** Returns whether a node is up to date in all its groups. */
     public static boolean isUpToDate(ClusterReport report, ClusterMap.Node node) {
         return report.leads().stream()
                 .filter(lead -> lead.group().members().contains(node.id()))

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** A connection to a server that answers one request at a time, for tools. Used by one thread; blocks. */
+/** A blocking RESP client for tools. Used by one thread. */
 public final class RespClient implements AutoCloseable {
     private Socket socket;
     private final RespReplyDecoder decoder = new RespReplyDecoder();
@@ -20,7 +20,7 @@ public final class RespClient implements AutoCloseable {
     private int from;
     private int to;
 
-    /** @param timeoutMillis for connecting and for each answer */
+    /** @param timeoutMillis the timeout for connecting and for each reply */
     public RespClient(String host, int port, int timeoutMillis) throws IOException {
         socket = new Socket();
         try {
@@ -33,7 +33,7 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    /** Connects to {@code host:port} and says who it is, if anything is to be said. */
+    /** Connects to {@code host:port}, and authenticates if credentials are given. */
     public static RespClient open(String address, ConnectOptions access, int timeoutMillis) throws IOException {
         int colon = address.lastIndexOf(':');
         String host = colon < 0 ? address : address.substring(0, colon);
@@ -53,7 +53,7 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    /** The address of this machine by which the server was reached. */
+    /** Returns the local address of the connection. */
     public String localAddress() {
         return socket.getLocalAddress().getHostAddress();
     }
@@ -62,16 +62,20 @@ public final class RespClient implements AutoCloseable {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new UserError("'" + address + "' is no address: use host:port");
+            throw new UserError("'" + address + "' is not a valid address: use host:port");
         }
     }
 
-    /** Sends a request of text and returns its reply. @throws UserError with the text of an error reply */
+    /**
+     * Sends a request and returns its reply.
+     *
+     * @throws UserError with the text of an error reply
+     */
     public RespReply ask(String... words) throws IOException {
         return ask(words(words));
     }
 
-    /** Words as they are sent. */
+    /** Encodes arguments as UTF-8. */
     public static byte[][] words(String... words) {
         byte[][] arguments = new byte[words.length][];
         for (int i = 0; i < words.length; i++) {
@@ -80,7 +84,11 @@ public final class RespClient implements AutoCloseable {
         return arguments;
     }
 
-    /** Sends a request and returns its reply. @throws UserError with the text of an error reply */
+    /**
+     * Sends a request and returns its reply.
+     *
+     * @throws UserError with the text of an error reply
+     */
     public RespReply ask(byte[]... arguments) throws IOException {
         send(arguments);
         RespReply reply = receive();
@@ -90,7 +98,7 @@ public final class RespClient implements AutoCloseable {
         return reply;
     }
 
-    /** Sends a request of text and returns its reply, also if it is an error. */
+    /** Sends a request and returns its reply, even if it is an error. */
     RespReply exchange(List<String> words) throws IOException {
         send(words.stream().map(word -> word.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new));
         return receive();
@@ -100,7 +108,7 @@ public final class RespClient implements AutoCloseable {
         send(List.<byte[][]>of(arguments));
     }
 
-    /** Sends requests at once; each has a reply to {@link #receive}. */
+    /** Pipelines requests. The caller must {@link #receive} one reply for each. */
     public void send(List<byte[][]> requests) throws IOException {
         int size = 64;
         for (byte[][] request : requests) {
@@ -118,12 +126,12 @@ public final class RespClient implements AutoCloseable {
         socket.getOutputStream().write(out.array(), 0, out.length());
     }
 
-    /** The next reply; an error reply is returned as such. */
+    /** Returns the next reply, even if it is an error. */
     public RespReply receive() throws IOException {
         while (true) {
             int length = decoder.decode(input, from, to);
             if (length == RespReplyDecoder.ERROR) {
-                throw new IOException("this is no Redis protocol: " + decoder.error());
+                throw new IOException("the reply is not valid RESP: " + decoder.error());
             }
             if (length > 0) {
                 RespReply reply = RespReply.parse(input, from, from + length);
@@ -155,7 +163,7 @@ public final class RespClient implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is closed all the same.
+            // The socket is closed regardless.
         }
     }
 }

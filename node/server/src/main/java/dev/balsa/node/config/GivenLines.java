@@ -12,26 +12,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Goes through the lines of a configuration, of which a later one wins over an earlier one, and collects what they say
- * and all that is wrong with them. Used once.
+ * Processes the lines of a configuration, and collects their values and all errors. A later line overrides an earlier
+ * one. Single use.
  */
 final class GivenLines {
     private static final int PROBLEMS_MAX = 20;
 
-    /** Of every directive, defaults included. */
+    /** The values of all directives, including defaults. */
     final Map<String, String> values = new LinkedHashMap<>();
-    /** Names of the rows, in the order of the lines. */
+    /** The names of the given directives, in line order. */
     final List<String> names = new ArrayList<>();
     final List<ClusterMap.Node> members = new ArrayList<>();
     final List<ConfigFile.Directive> users = new ArrayList<>();
-    /** What was accepted without effect, in one sentence for the log; nothing if there is none. */
+    /** One log message about the directives without effect; empty if there are none. */
     final List<String> warnings;
     private final List<String> problems = new ArrayList<>();
-    /** By name: a later line may take back what cannot be done. */
+    /** Errors for unsupported values, by directive name. A later line with a supported value clears the error. */
     private final Map<String, String> refused = new LinkedHashMap<>();
     private final List<ConfigFile.Directive> renamed = new ArrayList<>();
 
-    /** @throws ConfigException with all that is wrong, each with its place and what is allowed there */
+    /** @throws ConfigException with all errors, each with its location and the allowed values */
     GivenLines(List<ConfigFile.Directive> lines) {
         Directives.all().forEach(directive -> values.put(directive.name(), directive.initial()));
         for (ConfigFile.Directive line : lines) {

@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The members that {@code cluster-members} names: one line that is the same on every node. Ids follow from the names
- * alone, so they stay when a host gets another address or the line another member. Stateless.
+ * Parses {@code cluster-members}, a line that is the same on every node. Ids are derived from the names alone, so they
+ * are stable when a host's address changes or a member is added. Stateless.
  */
 public final class NamedMembers {
-    /** So far above the port for plain clients is the one for cluster-aware clients, where none is given. */
+    /** The default offset of the cluster port from the client port. */
     public static final int CLUSTER_DISTANCE = 100;
     private static final int RAFT_DISTANCE = 10_000;
     private static final int PORT_MAX = 65_535;
@@ -28,10 +28,10 @@ public final class NamedMembers {
 
     private NamedMembers() {}
 
-    /** Ports of members that name none, and of those that follow; 0: counted from the one for clients. */
+    /** The default ports of members; a cluster or Raft port of 0 is derived from the client port. */
     record Ports(int client, int cluster, int raft) {}
 
-    /** @throws ConfigException if a name is none, or there twice */
+    /** @throws ConfigException if a name is invalid or duplicated */
     static List<ClusterMap.Node> of(String line, Ports ports) {
         List<ClusterMap.Node> members = new ArrayList<>();
         for (String word : line.toLowerCase(Locale.ROOT).split("[, ]+", -1)) {
@@ -45,7 +45,7 @@ public final class NamedMembers {
                     .count();
             if (same > 1) {
                 throw new ConfigException("cluster-members names " + member.host()
-                        + " twice: each member needs a host, or a port, of its own");
+                        + " twice: each member needs a distinct host or port");
             }
         }
         return members;
@@ -53,7 +53,7 @@ public final class NamedMembers {
 
     private static ClusterMap.Node member(String word, Ports ports) {
         if (!word.matches("[a-z0-9]([a-z0-9._-]{0,251}[a-z0-9])?(:[0-9]{1,5})?")) {
-            throw new ConfigException("cluster-members: '" + word + "' is no host and no host:port");
+            throw new ConfigException("cluster-members: '" + word + "' is not a valid host or host:port");
         }
         int colon = word.indexOf(':');
         int client = colon < 0 ? ports.client() : Integer.parseInt(word.substring(colon + 1));
@@ -62,7 +62,7 @@ public final class NamedMembers {
                 : client + RAFT_DISTANCE > PORT_MAX ? client - RAFT_DISTANCE : client + RAFT_DISTANCE;
         if (client < 1 || cluster > PORT_MAX) {
             throw new ConfigException(
-                    "cluster-members: '" + word + "' has no port from 1 to " + (PORT_MAX - CLUSTER_DISTANCE));
+                    "cluster-members: '" + word + "' needs a port from 1 to " + (PORT_MAX - CLUSTER_DISTANCE));
         }
         return new ClusterMap.Node(id(word), colon < 0 ? word : word.substring(0, colon), client, cluster, raft);
     }
@@ -77,10 +77,10 @@ public final class NamedMembers {
     }
 
     /**
-     * The member that this node is.
+     * Returns the member that is this node.
      *
-     * @param nodeName as configured; empty: the host's own name
-     * @throws ConfigException if it is none of them, or could be several
+     * @param nodeName the configured name, or empty for the host name
+     * @throws ConfigException if no member or more than one matches
      */
     static ClusterMap.Node self(List<ClusterMap.Node> members, String nodeName) {
         String name = nodeName.isEmpty() ? hostName() : nodeName;
@@ -89,10 +89,10 @@ public final class NamedMembers {
             return found.getFirst();
         }
         String all = members.stream().map(node -> node.host() + ":" + node.port()).collect(Collectors.joining(", "));
-        throw new ConfigException((nodeName.isEmpty() ? "this host is called " : "node-name is ") + name
+        throw new ConfigException((nodeName.isEmpty() ? "the host name is " : "node-name is ") + name
                 + (found.isEmpty() ? ", which is not among the cluster-members "
-                        : ", which fits several of the cluster-members ")
-                + all + ": say which of them this node is, by node-name");
+                        : ", which matches several of the cluster-members ")
+                + all + ": set node-name to one of them");
     }
 
     private static String hostName() {
@@ -101,8 +101,8 @@ public final class NamedMembers {
                     ? Files.readString(HOST_NAME).strip()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
-            throw new ConfigException("this host does not know its name: say which of the cluster-members this node is,"
-                    + " by node-name");
+            throw new ConfigException(
+                    "cannot determine the host name: set node-name to this node's entry in cluster-members");
         }
     }
 }

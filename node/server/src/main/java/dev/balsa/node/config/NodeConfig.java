@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node was started with: every directive's value, checked, with the defaults filled in. Immutable. Parsed from a
- * file in redis.conf's syntax and from {@code --directive value} arguments, which come later and so win.
+ * A node's validated startup configuration, with the defaults filled in. Immutable. Parsed from a file in redis.conf's
+ * syntax and from {@code --directive value} arguments, which override the file.
  */
 public final class NodeConfig {
     private static final int RAFT_PORT_DISTANCE = 10_000;
@@ -40,9 +40,9 @@ public final class NodeConfig {
     /**
      * Reads a file and arguments.
      *
-     * @param file null: arguments only
+     * @param file null if there are only arguments
      * @param arguments as redis-server takes them: {@code --port 7000 --maxmemory 1gb}
-     * @throws ConfigFile.ConfigException with the place of the first thing that is wrong and what is allowed there
+     * @throws ConfigFile.ConfigException with the location of the error and the allowed values
      */
     public static NodeConfig load(@Nullable Path file, List<String> arguments) {
         List<ConfigFile.Directive> lines = new ArrayList<>();
@@ -53,13 +53,13 @@ public final class NodeConfig {
         return of(lines, file == null ? null : file.toAbsolutePath().normalize());
     }
 
-    /** As {@link #load}, from lines that were read already. */
+    /** Like {@link #load}, from lines that are already parsed. */
     public static NodeConfig of(List<ConfigFile.Directive> lines, @Nullable Path file) {
         GivenLines given = new GivenLines(lines);
         return new NodeConfig(given.values, given, given.members, file).complete(given.values);
     }
 
-    /** Checks what several directives say together, and fills in what follows from them. */
+    /** Validates combinations of directives, and fills in derived values. */
     private NodeConfig complete(Map<String, String> all) {
         String where = file == null ? "command line: " : file + ": ";
         boolean listens = !bind().isEmpty() && (port() != 0 || tlsPort() != 0 || clusterPort() != 0);
@@ -83,11 +83,12 @@ public final class NodeConfig {
         }
         if (nodeId().isEmpty()) {
             throw new ConfigFile.ConfigException(where
-                    + "cluster-node lines need node-id: which of them is this node?");
+                    + "cluster-node lines require node-id, which identifies the line of this node");
         }
         ClusterMap.Node self = members.stream().filter(node -> node.id().equals(nodeId())).findFirst().orElse(null);
         if (self == null) {
-            throw new ConfigFile.ConfigException(where + "node-id " + nodeId() + " is in no cluster-node line");
+            throw new ConfigFile.ConfigException(where + "node-id " + nodeId() + " does not appear in any cluster-node"
+                    + " line");
         }
         if (members.stream().map(ClusterMap.Node::id).distinct().count() != members.size()) {
             throw new ConfigFile.ConfigException(where + "two cluster-node lines have the same id");
@@ -95,17 +96,17 @@ public final class NodeConfig {
         return completeAs(self, members, all);
     }
 
-    /** Servers that have a socket and no port can stand side by side: each name gives another one. */
+    /** Derives a base port from the socket's path, so that several socket-only servers can run on one host. */
     private int portOfSocket() {
         return SOCKET_PORTS + Math.floorMod(unixSocket().toString().hashCode(), SOCKET_PORTS);
     }
 
-    /** As with {@code cluster-node} lines, which follow from the names here. */
+    /** Derives the equivalent of {@code cluster-node} lines from {@code cluster-members}. */
     private NodeConfig completeByNames(String where, Map<String, String> all) {
         try {
             if (!members.isEmpty() || !nodeId().isEmpty()) {
-                throw new ConfigFile.ConfigException("cluster-members says who is there, and ids follow from the names:"
-                        + " leave out cluster-node and node-id, or cluster-members");
+                throw new ConfigFile.ConfigException("cluster-members derives node ids from host names: use either"
+                        + " cluster-members, or cluster-node and node-id");
             }
             int client = clientPort() != 0 ? clientPort() : clusterPort();
             List<ClusterMap.Node> named = NamedMembers.of(value("cluster-members"),
@@ -127,9 +128,9 @@ public final class NodeConfig {
     }
 
     /**
-     * The same, for a node that its cluster knows and the configuration does not name.
+     * Returns a copy for a node that is in the cluster map but not in the configuration's member list.
      *
-     * @param id of this node, which is one of {@code all}
+     * @param id the id of this node, which is one of {@code all}
      */
     public NodeConfig asMember(String id, List<ClusterMap.Node> all) {
         ClusterMap.Node self = all.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
@@ -138,7 +139,7 @@ public final class NodeConfig {
         return completeAs(self, all, changed);
     }
 
-    /** The same, for a node that is to become a member of the cluster at some address. */
+    /** Returns a copy for a node that will join the cluster at {@code address}. */
     public NodeConfig joining(String address) {
         Map<String, String> changed = new HashMap<>(values);
         changed.put("join", address);
@@ -147,11 +148,10 @@ public final class NodeConfig {
 
     private NodeConfig completeAs(ClusterMap.Node self, List<ClusterMap.Node> all, Map<String, String> values) {
         if (!given().contains("bind") && Bind.isLoopback(self.host())) {
-            // A cluster on this machine alone, such as that of `balsa up`.
+            // A local cluster, such as that of `balsa up`.
             values.put("bind", Bind.LOOPBACK);
         }
-        // The ports of a member stand in its own line; the same file can then be given to every node with node-id alone
-        // changed.
+        // A member's ports default to those in its own line, so the nodes' files need to differ only in node-id.
         for (Map.Entry<String, Integer> port :
                 Map.of("port", self.port(), "cluster-port", self.clusterPort(), "raft-port", self.raftPort())
                         .entrySet()) {
@@ -171,7 +171,7 @@ public final class NodeConfig {
         return value;
     }
 
-    /** The values in force from now on: these, and what CONFIG SET makes of them. */
+    /** Returns new runtime settings, initialized from this configuration, for CONFIG SET to change. */
     public Settings settings() {
         Settings settings = new Settings(Directives.TABLE, this::value, given());
         settings.found("dir", dir().toString());
@@ -191,7 +191,7 @@ public final class NodeConfig {
         return Kind.toInt(value(name));
     }
 
-    /** What was accepted without effect, in one sentence for the log; nothing if there is none. */
+    /** Returns one log message about the directives without effect; empty if there are none. */
     public List<String> warnings() {
         return lines.warnings;
     }
@@ -208,44 +208,42 @@ public final class NodeConfig {
 
     // -- listening ----------------------------------------------------------------------------------------------
 
-    /** For plain clients; 0 = none. */
+    /** The port for non-cluster clients; 0 = none. */
     public int port() {
         return integer("port");
     }
 
-    /** For plain clients by TLS; 0 = none. */
+    /** The TLS port for non-cluster clients; 0 = none. */
     public int tlsPort() {
         return integer("tls-port");
     }
 
-    /** Where plain clients connect: {@link #port}, or {@link #tlsPort} if that is the only one; 0 = nowhere. */
+    /** The port that non-cluster clients use: {@link #port}, or {@link #tlsPort} if that is the only one; 0 = none. */
     public int clientPort() {
         return port() != 0 ? port() : tlsPort();
     }
 
-    /** Whether the cluster port, and links to those of other nodes, are TLS and nothing else. */
+    /** Returns whether the cluster port and the links to other nodes use only TLS. */
     public boolean tlsCluster() {
         return value("tls-cluster").equals("yes");
     }
 
-    /** Whether other processes of the cluster are spoken to by TLS, on some port, if only where they can. */
+    /** Returns whether any link to other processes of the cluster uses TLS, even optionally. */
     public boolean tlsLinks() {
         return !value("tls-cluster").equals("no") || !value("tls-replication").equals("no");
     }
 
-    /** For cluster-aware clients, proxies and other nodes; 0 = none. */
+    /** The port for cluster-aware clients, proxies and other nodes; 0 = none. */
     public int clusterPort() {
         return integer("cluster-port");
     }
 
-    /**
-     * Addresses that clients may connect to; {@code *} is every one; a leading minus: leave it out if it is not there.
-     */
+    /** The addresses to listen on. {@code *} means all; a leading minus marks an optional address. */
     public List<String> bind() {
         return value("bind").isBlank() ? List.of() : List.of(value("bind").split(" +", -1));
     }
 
-    /** A socket in the file system for clients of this machine; {@link #dir()} itself: none. */
+    /** The path of the Unix socket; equal to {@link #dir()} if there is none. */
     public Path unixSocket() {
         return dir().resolve(value("unixsocket"));
     }
@@ -255,24 +253,24 @@ public final class NodeConfig {
         return integer("io-threads");
     }
 
-    /** @throws ConfigFile.ConfigException if this machine does not have the one that is wanted */
+    /** @throws ConfigFile.ConfigException if the configured transport is unavailable on this machine */
     public IoTransport ioTransport() {
         return IoTransport.named(value("io-transport"));
     }
 
     // -- cluster ------------------------------------------------------------------------------------------------
 
-    /** 40 hex digits; empty: the node keeps an id of its own in {@link #dir()}. */
+    /** 40 hex digits; if empty, the node generates an id and stores it in {@link #dir()}. */
     public String nodeId() {
         return value("node-id");
     }
 
-    /** Every member, this node included; empty: this node alone. */
+    /** All members, including this node; empty for a standalone server. */
     public List<ClusterMap.Node> members() {
         return members;
     }
 
-    /** Whether members are known by the names of their hosts, which may have another address after each restart. */
+    /** Returns whether members are identified by host names, whose addresses may change at any restart. */
     public boolean membersByName() {
         return !value("cluster-members").isEmpty();
     }
@@ -285,7 +283,7 @@ public final class NodeConfig {
         return integer("raft-port");
     }
 
-    /** The address that replication listens on; empty: the host of this node's cluster-node line, or 127.0.0.1. */
+    /** The address that replication listens on. If empty, the host of this node's cluster-node line, or 127.0.0.1. */
     public String raftBind() {
         return value("raft-bind");
     }
@@ -305,19 +303,19 @@ public final class NodeConfig {
         return value("requirepass");
     }
 
-    /** The {@code user} lines: name and rules each. */
+    /** The {@code user} lines, each with a name and rules. */
     public List<ConfigFile.Directive> users() {
         return lines.users;
     }
 
-    /** Users in a file of their own; empty = none. Redis looks for it in {@link #dir()}. */
+    /** The ACL file; empty = none. As in Redis, a relative path is first looked up in {@link #dir()}. */
     public String aclFile() {
         Path file = dir().resolve(value("aclfile"));
         return value("aclfile").isEmpty() || !Files.exists(file) && Files.exists(Path.of(value("aclfile")))
                 ? value("aclfile") : file.toString();
     }
 
-    /** What nodes and proxies of the cluster know, and nobody else; empty = the cluster trusts its network. */
+    /** The secret shared by the cluster's nodes and proxies; if empty, the cluster trusts its network. */
     public String clusterSecret() {
         return value("cluster-secret").isEmpty() ? requirepass() : value("cluster-secret");
     }
@@ -326,7 +324,7 @@ public final class NodeConfig {
         return integer("maxclients");
     }
 
-    /** Idle clients are closed after this; 0 = never. */
+    /** The idle timeout of clients; 0 = none. */
     public int timeoutSeconds() {
         return integer("timeout");
     }
@@ -337,7 +335,7 @@ public final class NodeConfig {
         return integer("databases");
     }
 
-    /** 0 = no limit but the arena's. */
+    /** 0 = limited only by the arena size. */
     public long maxMemoryBytes() {
         return number("maxmemory");
     }
@@ -349,17 +347,17 @@ public final class NodeConfig {
 
     // -- files --------------------------------------------------------------------------------------------------
 
-    /** Where everything of this node is kept, absolute. */
+    /** The absolute path of the data directory. */
     public Path dir() {
         return Path.of(value("dir")).toAbsolutePath().normalize();
     }
 
-    /** The dump that SAVE writes, and that is imported when the node starts for the first time; in {@link #dir()}. */
+    /** The name of the dump in {@link #dir()}, which SAVE writes and the first start imports. */
     public String dbFileName() {
         return value("dbfilename");
     }
 
-    /** Where SAVE writes its dump; {@link #dir()} itself: nowhere. */
+    /** The path of the dump; equal to {@link #dir()} if dumps are disabled. */
     public Path dumpFile() {
         return dir().resolve(dbFileName());
     }
@@ -369,7 +367,7 @@ public final class NodeConfig {
         return value("appendfsync");
     }
 
-    /** Whether strings in snapshots are compressed. */
+    /** Returns whether strings in snapshots are compressed. */
     public boolean rdbCompression() {
         return value("rdbcompression").equals("yes");
     }
@@ -379,12 +377,12 @@ public final class NodeConfig {
         return value("raft-log");
     }
 
-    /** How fast a snapshot is written at most. */
+    /** The rate limit for writing snapshots. */
     public long snapshotBytesPerSecondMax() {
         return number("snapshot-bytes-per-second-max");
     }
 
-    /** Writes are refused while the disk has less than this left. */
+    /** Writes are rejected while the free disk space is below this. */
     public long diskReserveBytes() {
         return number("disk-reserve-bytes");
     }
@@ -399,22 +397,22 @@ public final class NodeConfig {
         return integer("batch-max-commands");
     }
 
-    /** A larger write is refused. */
+    /** Larger writes are rejected. */
     public int commandMaxBytes() {
         return integer("command-max-bytes");
     }
 
-    /** Commands that wait for their log entry, a group; more are refused as busy. */
+    /** The limit for writes waiting to enter the log, per group; further writes are rejected as busy. */
     public long waitingMaxBytes() {
         return number("waiting-max-bytes");
     }
 
-    /** Clients that wait in blocking commands, a group; more are refused. */
+    /** The limit for blocked clients, per group; further blocking commands are rejected. */
     public int blockedClientsMax() {
         return integer("blocked-clients-max");
     }
 
-    /** Committed entries that wait to be applied, a group; beyond it the replay waits. */
+    /** The limit for committed entries waiting to be applied, per group; log replay pauses above it. */
     public long applyQueueMaxBytes() {
         return number("apply-queue-max-bytes");
     }
@@ -427,7 +425,7 @@ public final class NodeConfig {
         return number("log-memory-max-bytes");
     }
 
-    // -- observing ----------------------------------------------------------------------------------------------
+    // -- monitoring ---------------------------------------------------------------------------------------------
 
     /** debug, verbose, notice, warning or nothing. */
     public String logLevel() {

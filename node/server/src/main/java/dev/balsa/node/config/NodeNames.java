@@ -4,14 +4,13 @@ import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
 import java.util.Locale;
 
-/** Which member people mean by a name. Stateless. */
+/** Resolves user-supplied names to cluster members. Stateless. */
 public final class NodeNames {
     private NodeNames() {}
 
     /**
-     * The members that a name fits, best kind first: {@code host:port} with any of its ports for clients, a host, or
-     * the short name of a host where the other is the long one ({@code db1} and {@code db1.example.org}). Usually
-     * one.
+     * Returns the members that match a name, usually one. Tries in order: {@code host:port} with either client port,
+     * the host, and a short host name against a fully qualified one ({@code db1} and {@code db1.example.org}).
      */
     public static List<ClusterMap.Node> find(List<ClusterMap.Node> members, String name) {
         String wanted = name.toLowerCase(Locale.ROOT);

@@ -18,32 +18,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Directives of redis.conf that Balsa does not act on. Where who relies on one would lose something by it, such a line
- * is refused with the way out; all others are accepted with a warning. CONFIG GET shows them, because clients and tools
- * ask for them. Immutable.
+ * The directives of redis.conf that Balsa does not implement. A line is rejected, with advice, if ignoring it would
+ * break a guarantee that the user relies on; all others are accepted with a warning. CONFIG GET shows them, because
+ * clients and tools query them. Immutable.
  */
 final class RedisDirectives {
-    private static final String LOG = "the replicated log and its snapshots keep the data";
-    private static final String RAFT = "replication is Raft";
-    private static final String OWN_STRUCTURES = "Balsa's data structures are its own";
-    private static final String LAZY = "freeing is always lazy";
-    private static final String MEMBERS = "clients are told the addresses of cluster-node and cluster-members lines";
-    private static final String FRAGMENTS = "the arena does not fragment across pages";
-    private static final String TITLE = "a Java process keeps its title";
-    private static final String HOUSEKEEPING = "housekeeping runs when there is something to do";
-    private static final String JVM_FILES = "the JVM writes hs_err files";
-    private static final String OUTPUT = "logs go to standard output or logfile";
-    private static final String SYSTEM = "set it in systemd or the container";
-    private static final String OUTGOING = "the system chooses it";
-    private static final String SAVED = "a stop loses nothing, with or without a dump";
-    private static final String TRUST = "nodes trust each other by cluster-secret, the same on all of them";
+    private static final String LOG = "the Raft log and its snapshots replace the AOF";
+    private static final String RAFT = "Raft handles replication and failover";
+    private static final String OWN_STRUCTURES = "Balsa uses its own data structures";
+    private static final String LAZY = "memory is always freed lazily";
+    private static final String MEMBERS = "clients receive the addresses from cluster-node or cluster-members";
+    private static final String FRAGMENTS =
+            "the allocator does not fragment across pages, so there is no defragmentation";
+    private static final String TITLE = "a Java process cannot change its title";
+    private static final String HOUSEKEEPING = "background tasks run on demand";
+    private static final String JVM_FILES = "the JVM handles crashes and writes hs_err files";
+    private static final String OUTPUT = "logs go to standard output or logfile, in a fixed format";
+    private static final String SYSTEM = "configure this in systemd or the container runtime";
+    private static final String OUTGOING = "outgoing connections use the operating system's defaults";
+    private static final String SAVED = "a shutdown loses no data, with or without a dump";
+    private static final String TRUST =
+            "nodes authenticate each other with cluster-secret, which must be the same on all";
     private static final String ARRAYS = "arrays are not supported";
-    private static final String SLOTS = "balsa cluster moves slots";
+    private static final String SLOTS = "Balsa has its own slot migration: see 'balsa cluster move'";
     private static final String SLOW = "slowlog-log-slower-than and slowlog-max-len configure the slow log";
-    private static final String IDMP = "XCFGSET sets it for each stream";
-    private static final String TRANSPORT = "connections use plain TCP";
-    private static final String SHARDS = "each group answers for itself";
-    private static final String LOOPS = "an event loop takes what comes, as much as there is";
+    private static final String IDMP = "use XCFGSET to set this for each stream";
+    private static final String TRANSPORT = "RDMA and Multipath TCP are not supported";
+    private static final String SHARDS = "each group serves its slots independently of the others";
+    private static final String LOOPS = "each event loop processes all available work, without a batch limit";
 
     private static final Kind COUNT = new Whole(0, Integer.MAX_VALUE);
     private static final Kind ANY_INTEGER = new Whole(Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -52,7 +54,7 @@ final class RedisDirectives {
     private static final Kind SIGNAL = new Choices(List.of("default", "save", "nosave", "now", "force"));
     private static final Kind WHO = new Choice(List.of("no", "yes", "local"));
 
-    /** Names of other versions, and of Valkey, that mean the same. */
+    /** Equivalent names from other Redis versions and from Valkey. */
     static final Map<String, String> ALIASES = Map.ofEntries(
             Map.entry("slaveof", "replicaof"),
             Map.entry("hash-max-ziplist-entries", "hash-max-listpack-entries"),
@@ -80,24 +82,26 @@ final class RedisDirectives {
             Map.entry("aof-rewrite-cpulist", "aof_rewrite_cpulist"),
             Map.entry("bgsave-cpulist", "bgsave_cpulist"));
 
-    /** Only one value is true here, and another one may not be passed over. */
+    /** Directives that support only one value, and for which ignoring another value would be unsafe. */
     static final List<Directive> ONE_MEANING = List.of(
             only("cluster-enabled", "no",
-                    "each node would keep data of its own: write cluster-members HOST1,HOST2,HOST3 instead, the same "
-                            + "line on all nodes"),
+                    "the nodes would run as independent servers; to form a cluster, set cluster-members"
+                            + " HOST1,HOST2,HOST3 on all nodes"),
             only("replicaof", new Only("", List.of("no one"),
-                    "it would take writes of its own: replication is Raft, so write cluster-members HOST1,HOST2,HOST3 "
-                            + "instead, the same line on all nodes")),
-            only("rename-command", "", "commands keep their names, and an ACL rule keeps clients from them"),
-            only("loadmodule", "", "native modules cannot run in a Java process: remove the line if nobody uses it"),
-            only("sentinel", "", "a cluster chooses its leaders itself: start it as a server, without this"));
+                    "the server would accept writes instead of replicating; to replicate with Raft, set"
+                            + " cluster-members HOST1,HOST2,HOST3 on all nodes")),
+            only("rename-command", "", "commands cannot be renamed; restrict them with an ACL rule instead"),
+            only("loadmodule", "",
+                    "native modules cannot run in a Java process; remove the line if no client uses the module"),
+            only("sentinel", "",
+                    "a cluster elects its own leaders and needs no Sentinel; start a server without this option"));
 
-    /** What it does is one of the values, and whoever asks for another one loses nothing. */
+    /** Directives that always behave as one of their values, and for which ignoring another value is harmless. */
     static final List<Directive> ALWAYS = List.of(
-            always("appendonly", new Flag(), "yes", "the replicated log is always on; appendfsync says when it is on "
-                    + "the disk"),
-            always("daemonize", new Flag(), "no", "it stays in the foreground: use systemd, a container, or your "
-                    + "shell's &").fixed(),
+            always("appendonly", new Flag(), "yes",
+                    "the Raft log is always enabled; appendfsync controls when it is synced"),
+            always("daemonize", new Flag(), "no",
+                    "the server always runs in the foreground; use systemd, a container or the shell's &").fixed(),
             always("masterauth", new Text(), "", TRUST),
             always("masteruser", new Text(), "", TRUST));
 
@@ -105,43 +109,47 @@ final class RedisDirectives {
     static final List<Directive> NO_EFFECT = List.of(
             none("appendfilename", new Text(), "appendonly.aof", LOG).fixed(),
             none("appenddirname", new Text(), "appendonlydir", LOG).fixed(),
-            none("no-appendfsync-on-rewrite", new Flag(), "no", "a snapshot never holds up an fsync"),
-            none("auto-aof-rewrite-percentage", COUNT, "100", "see snapshot-log-bytes"),
-            none("auto-aof-rewrite-min-size", new Bytes(0, Long.MAX_VALUE), "67108864", "see snapshot-log-bytes"),
+            none("no-appendfsync-on-rewrite", new Flag(), "no", "a snapshot never blocks an fsync of the Raft log"),
+            none("auto-aof-rewrite-percentage", COUNT, "100", "use snapshot-log-bytes instead"),
+            none("auto-aof-rewrite-min-size", new Bytes(0, Long.MAX_VALUE), "67108864",
+                    "use snapshot-log-bytes instead"),
             none("aof-load-truncated", new Flag(), "yes",
-                    "a torn end of the log was never acknowledged and is cut off"),
+                    "a torn write at the end of the log was never acknowledged and is always truncated"),
             none("aof-use-rdb-preamble", new Flag(), "yes", LOG),
-            none("aof-timestamp-enabled", new Flag(), "no", "every log entry carries its time"),
+            none("aof-timestamp-enabled", new Flag(), "no", "every Raft log entry has a timestamp"),
             none("aof-rewrite-incremental-fsync", new Flag(), "yes", LOG),
             none("rdb-save-incremental-fsync", new Flag(), "yes", "snapshots are written in the background"),
-            none("stop-writes-on-bgsave-error", new Flag(), "yes", "the log keeps every write without a snapshot"),
+            none("stop-writes-on-bgsave-error", new Flag(), "yes",
+                    "the Raft log keeps writes durable even if a dump fails"),
             none("rdbchecksum", new Flag(), "yes", "snapshots always carry a checksum").fixed(),
             none("rdb-del-sync-files", new Flag(), "no", RAFT),
             none("sanitize-dump-payload", new Choice(List.of("no", "yes", "clients")), "no",
-                    "what RESTORE is given is always checked"),
-            none("always-show-logo", new Flag(), "no", "there is no logo to show").fixed(),
+                    "RESTORE payloads are always validated"),
+            none("always-show-logo", new Flag(), "no", "Balsa prints no logo").fixed(),
             none("set-proc-title", new Flag(), "yes", TITLE).fixed(),
             none("proc-title-template", new Text(), "{title} {listen-addr} {server-mode}", TITLE),
-            none("locale-collate", new Text(), "", "SORT ALPHA compares bytes, alike on every replica"),
+            none("locale-collate", new Text(), "",
+                    "SORT ALPHA compares bytes, so that every replica computes the same order"),
             none("syslog-enabled", new Flag(), "no", OUTPUT).fixed(),
             none("syslog-ident", new Text(), "redis", OUTPUT).fixed(),
             none("syslog-facility", new Choice(List.of("user", "local0", "local1", "local2", "local3", "local4",
                     "local5", "local6", "local7")), "local0", OUTPUT).fixed(),
             none("crash-log-enabled", new Flag(), "yes", JVM_FILES),
             none("crash-memcheck-enabled", new Flag(), "yes", JVM_FILES),
-            none("ignore-warnings", new Text(), "", "there is no warning that keeps it from starting"),
+            none("ignore-warnings", new Text(), "", "no warning prevents startup"),
             none("shutdown-on-sigint", SIGNAL, "default", SAVED),
             none("shutdown-on-sigterm", SIGNAL, "default", SAVED),
-            none("enable-module-command", WHO, "no", "there are no modules").fixed(),
-            none("enable-protected-configs", WHO, "no", "dir and dbfilename count at the start").fixed(),
-            none("io-threads-do-reads", new Flag(), "no", "every event loop reads and writes").fixed(),
+            none("enable-module-command", WHO, "no", "modules are not supported").fixed(),
+            none("enable-protected-configs", WHO, "no", "dir and dbfilename can be set only at startup").fixed(),
+            none("io-threads-do-reads", new Flag(), "no", "every event loop handles both reads and writes").fixed(),
             none("server_cpulist", new Text(), "", SYSTEM).fixed(),
             none("bio_cpulist", new Text(), "", SYSTEM).fixed(),
             none("aof_rewrite_cpulist", new Text(), "", SYSTEM).fixed(),
             none("bgsave_cpulist", new Text(), "", SYSTEM).fixed(),
             none("hz", COUNT, "10", HOUSEKEEPING),
             none("dynamic-hz", new Flag(), "yes", HOUSEKEEPING),
-            none("active-expire-effort", new Whole(1, 10), "1", "keys are removed in the order of their deadlines"),
+            none("active-expire-effort", new Whole(1, 10), "1",
+                    "expired keys are removed in order of expiry time, without sampling"),
             none("activerehashing", new Flag(), "yes", OWN_STRUCTURES),
             none("activedefrag", new Flag(), "no", FRAGMENTS),
             none("active-defrag-cycle-min", new Whole(1, 99), "1", FRAGMENTS),
@@ -150,8 +158,8 @@ final class RedisDirectives {
             none("active-defrag-threshold-upper", new Whole(0, 1000), "100", FRAGMENTS),
             none("active-defrag-ignore-bytes", new Bytes(1, Long.MAX_VALUE), "104857600", FRAGMENTS),
             none("active-defrag-max-scan-fields", new Whole(1, Long.MAX_VALUE), "1000", FRAGMENTS),
-            none("jemalloc-bg-thread", new Flag(), "yes", "memory is not jemalloc's"),
-            none("disable-thp", new Flag(), "yes", "nothing forks").fixed(),
+            none("jemalloc-bg-thread", new Flag(), "yes", "Balsa does not use jemalloc"),
+            none("disable-thp", new Flag(), "yes", "Balsa does not fork to save data").fixed(),
             none("oom-score-adj", new Choice(List.of("no", "yes", "relative", "absolute")), "no", SYSTEM),
             none("oom-score-adj-values", new Words(), "0 200 800", SYSTEM),
             none("lazyfree-lazy-eviction", new Flag(), "no", LAZY),
@@ -162,25 +170,26 @@ final class RedisDirectives {
             none("bind-source-addr", new Text(), "", OUTGOING),
             none("socket-mark-id", new Whole(0, (1L << 32) - 1), "0", OUTGOING).fixed(),
             none("replica-lazy-flush", new Flag(), "no", RAFT),
-            none("replica-serve-stale-data", new Flag(), "yes", RAFT + ": no replica answers with stale data"),
+            none("replica-serve-stale-data", new Flag(), "yes", RAFT + ", and no replica serves stale data"),
             none("replica-read-only", new Flag(), "yes", RAFT),
             none("replica-priority", COUNT, "100", RAFT),
             none("replica-announced", new Flag(), "yes", RAFT),
             none("replica-announce-ip", new Text(), "", MEMBERS),
             none("replica-announce-port", PORT, "0", MEMBERS),
             none("replica-ignore-maxmemory", new Flag(), "yes", "all replicas evict the same keys"),
-            none("replica-ignore-disk-write-errors", new Flag(), "no", "a node that cannot write leaves it to others"),
+            none("replica-ignore-disk-write-errors", new Flag(), "no",
+                    "a node that cannot write to disk leaves the writes to the other members"),
             none("propagation-error-behavior", new Choice(List.of("ignore", "panic", "panic-on-replicas")), "ignore",
-                    "every replica comes to the same result"),
+                    "every replica executes commands deterministically, with the same result"),
             none("repl-diskless-sync", new Flag(), "yes", RAFT),
             none("repl-diskless-sync-delay", COUNT, "5", RAFT),
             none("repl-diskless-sync-max-replicas", COUNT, "0", RAFT),
             none("repl-diskless-load", new Choice(List.of("disabled", "on-empty-db", "swapdb")), "disabled", RAFT),
             none("repl-disable-tcp-nodelay", new Flag(), "no", RAFT),
-            none("min-replicas-to-write", COUNT, "0", "a majority is always required"),
-            none("min-replicas-max-lag", COUNT, "10", "a majority is always required"),
-            none("cluster-node-timeout", LARGE, "15000", "see election-timeout-millis"),
-            none("cluster-config-file", new Text(), "nodes.conf", "members stand in cluster-node lines").fixed(),
+            none("min-replicas-to-write", COUNT, "0", "every write requires a quorum"),
+            none("min-replicas-max-lag", COUNT, "10", "every write requires a quorum"),
+            none("cluster-node-timeout", LARGE, "15000", "use election-timeout-millis instead"),
+            none("cluster-config-file", new Text(), "nodes.conf", "the cluster stores its own map").fixed(),
             none("cluster-require-full-coverage", new Flag(), "yes", SHARDS),
             none("cluster-allow-reads-when-down", new Flag(), "no", SHARDS),
             none("cluster-allow-pubsubshard-when-down", new Flag(), "yes", SHARDS),
@@ -198,20 +207,20 @@ final class RedisDirectives {
             none("cluster-preferred-endpoint-type", new Choice(List.of("ip", "hostname", "unknown-endpoint")), "ip",
                     MEMBERS),
             none("maxmemory-eviction-tenacity", new Whole(0, 100), "10",
-                    "at most 64 keys are evicted ahead of one write"),
+                    "at most 64 keys are evicted before each write"),
             none("list-compress-depth", COUNT, "0", OWN_STRUCTURES));
 
-    /** Of versions before and after 7.2, and of Valkey. */
+    /** Directives of Redis versions other than 7.2, and of Valkey. */
     static final List<Directive> OF_OTHERS = List.of(
-            none("list-max-ziplist-entries", COUNT, "512", "see list-max-listpack-size"),
-            none("list-max-ziplist-value", new Bytes(0, Long.MAX_VALUE), "64", "see list-max-listpack-size"),
-            none("lua-replicate-commands", new Flag(), "yes", "the log has what a script did"),
-            none("gopher-enabled", new Flag(), "no", "nobody speaks Gopher to it"),
-            none("hide-user-data-from-log", new Flag(), "yes", "the log has no data of users"),
+            none("list-max-ziplist-entries", COUNT, "512", "use list-max-listpack-size instead"),
+            none("list-max-ziplist-value", new Bytes(0, Long.MAX_VALUE), "64", "use list-max-listpack-size instead"),
+            none("lua-replicate-commands", new Flag(), "yes", "every replica executes the script itself"),
+            none("gopher-enabled", new Flag(), "no", "the Gopher protocol is not supported"),
+            none("hide-user-data-from-log", new Flag(), "yes", "the server log never contains user data"),
             none("dual-channel-replication-enabled", new Flag(), "no", RAFT),
-            none("extended-redis-compatibility", new Flag(), "no", "it calls itself Redis always"),
+            none("extended-redis-compatibility", new Flag(), "no", "the server always identifies itself as Redis"),
             none("cluster-blacklist-ttl", LARGE, "60", RAFT),
-            none("cluster-slot-stats-enabled", new Flag(), "no", "there are no figures of slots"),
+            none("cluster-slot-stats-enabled", new Flag(), "no", "per-slot statistics are not reported"),
             none("cluster-announce-client-ipv4", new Text(), "", MEMBERS),
             none("cluster-announce-client-ipv6", new Text(), "", MEMBERS),
             none("events-per-io-thread", COUNT, "2", LOOPS).fixed(),
@@ -239,7 +248,7 @@ final class RedisDirectives {
             none("cluster-announce-client-port", new Text(), "0", MEMBERS),
             none("cluster-announce-client-tls-port", new Text(), "0", MEMBERS),
             none("cluster-config-save-behavior", new Text(), "sync", RAFT),
-            none("cluster-databases", new Text(), "1", "databases applies to clusters, too"),
+            none("cluster-databases", new Text(), "1", "the databases directive also applies to clusters"),
             none("cluster-manual-failover-timeout", new Text(), "5000", RAFT),
             none("cluster-slot-migration-log-max-len", new Text(), "1000", SLOTS),
             none("commandlog-execution-slower-than", new Text(), "10000", SLOW),
@@ -249,30 +258,34 @@ final class RedisDirectives {
             none("commandlog-request-larger-than", new Text(), "1048576", SLOW),
             none("commandlog-slow-execution-max-len", new Text(), "128", SLOW),
             none("hash-seed", new Text(), "", OWN_STRUCTURES),
-            none("import-mode", new Text(), "no", "use balsa migrate"),
+            none("import-mode", new Text(), "no", "use 'balsa migrate' instead"),
             none("log-format", new Text(), "legacy", OUTPUT),
             none("log-timestamp-format", new Text(), "legacy", OUTPUT),
             none("mptcp", new Text(), "no", TRANSPORT),
             none("repl-mptcp", new Text(), "no", TRANSPORT),
-            none("rdb-version-check", new Text(), "strict", "files are refused by type, not by version"),
+            none("rdb-version-check", new Text(), "strict",
+                    "RDB files are rejected for unsupported data types, not for their version"),
             none("rdma-bind", new Words(), "", TRANSPORT),
             none("rdma-completion-vector", new Text(), "-1", TRANSPORT),
             none("rdma-port", new Text(), "0", TRANSPORT),
             none("rdma-rx-size", new Text(), "1048576", TRANSPORT),
             none("slot-migration-max-failover-repl-bytes", new Text(), "0", SLOTS),
-            none("tls-auto-reload-interval", new Text(), "0", "CONFIG SET of a file name reloads certificates"),
-            none("tls-auth-clients-user", new Kind.Only("off", List.of(), "clients log in with AUTH or HELLO"), "off",
-                    "a certificate selects no user"));
+            none("tls-auto-reload-interval", new Text(), "0",
+                    "use tls-files-check-millis or CONFIG SET to reload certificates"),
+            none("tls-auth-clients-user", new Kind.Only("off", List.of(),
+                    "clients must authenticate with AUTH or HELLO"), "off",
+                    "client certificates are not mapped to ACL users"));
 
-    /** Of developers of Redis: CONFIG GET shows them to those who name them. */
+    /** Directives for Redis developers, which CONFIG GET shows only when they are requested by name. */
     static final List<Directive> HIDDEN = List.of(
             none("aof-disable-auto-gc", new Flag(), "no", LOG),
             none("cluster-ping-interval", LARGE, "0", RAFT),
-            none("key-load-delay", ANY_INTEGER, "0", "loading is never slowed down"),
-            none("loading-process-events-interval-bytes", COUNT, "2097152", "clients are answered while data is read"),
-            none("rdb-key-save-delay", ANY_INTEGER, "0", "saving is never slowed down"),
+            none("key-load-delay", ANY_INTEGER, "0", "Balsa has no debugging delay for loading"),
+            none("loading-process-events-interval-bytes", COUNT, "2097152",
+                    "loading does not block replies to clients"),
+            none("rdb-key-save-delay", ANY_INTEGER, "0", "Balsa has no debugging delay for saving"),
             none("use-exit-on-panic", new Flag(), "no", JVM_FILES),
-            none("watchdog-period", COUNT, "0", "SLOWLOG and LATENCY show what is slow"));
+            none("watchdog-period", COUNT, "0", "use SLOWLOG and LATENCY to find slow operations"));
 
     private RedisDirectives() {}
 }

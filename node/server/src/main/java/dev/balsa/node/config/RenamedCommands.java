@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * {@code rename-command} keeps clients from commands, so no such line may be passed over: what does the same here is a
- * rule for the default user. Functions.
+ * Builds the error for {@code rename-command}. The directive restricts access to commands, so it must not be ignored;
+ * the equivalent in Balsa is an ACL rule for the default user. Stateless.
  */
 final class RenamedCommands {
     private RenamedCommands() {}
 
-    /** One sentence for all lines. The new names are secrets, and not shown. */
+    /** Returns one message for all lines. It omits the new names, which are secrets. */
     static String advice(List<ConfigFile.Directive> lines) {
         String where = lines.stream()
                 .map(line -> line.source() + ":" + line.line())
@@ -24,9 +24,9 @@ final class RenamedCommands {
                 .map(command -> " -" + command)
                 .collect(Collectors.joining());
         boolean kept = lines.stream().anyMatch(line -> !line.values().getLast().isEmpty());
-        return where + ": 'rename-command' is refused, because commands keep their names: write "
-                + "'user default on nopass ~* &* +@all" + rules + "' instead, which keeps clients from them (with "
+        return where + ": 'rename-command' is not supported: to block these commands, write 'user default on nopass ~*"
+                + " &* +@all" + rules + "' instead (with "
                 + "requirepass: >PASSWORD in place of nopass)"
-                + (kept ? ", and for who may use them 'user admin on >PASSWORD ~* &* +@all'" : "");
+                + (kept ? ", and for administrators 'user admin on >PASSWORD ~* &* +@all'" : "");
     }
 }

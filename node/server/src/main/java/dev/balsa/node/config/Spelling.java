@@ -3,13 +3,13 @@ package dev.balsa.node.config;
 import dev.balsa.proxy.config.Directive;
 import java.util.Locale;
 
-/** Guesses what a misspelt directive was meant to be. Stateless. */
+/** Suggests a correction for a misspelled directive. Stateless. */
 final class Spelling {
     private static final int CHANGES_MAX = 3;
 
     private Spelling() {}
 
-    /** {@code  (did you mean 'x'?)}, or nothing if none is near. */
+    /** Returns {@code  (did you mean 'x'?)}, or an empty string if no name is similar. */
     static String suggestion(String name) {
         String nearest = "";
         int fewest = CHANGES_MAX + 1;
@@ -23,7 +23,7 @@ final class Spelling {
         return nearest.isEmpty() ? "" : " (did you mean '" + nearest + "'?)";
     }
 
-    /** Levenshtein distance: letters to insert, remove or replace. */
+    /** Returns the Levenshtein distance: the number of insertions, deletions and substitutions. */
     private static int changes(String a, String b) {
         int[] above = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

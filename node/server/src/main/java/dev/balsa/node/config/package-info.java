@@ -1,4 +1,4 @@
-/** Configuration: the directives, their kinds and limits, and what a node was started with. */
+/** Node configuration: the directives, their types and limits, and the startup values. */
 @NullMarked
 package dev.balsa.node.config;
 

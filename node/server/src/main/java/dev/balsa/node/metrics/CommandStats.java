@@ -18,12 +18,11 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long each command runs once its turn has come, without its way through the log: INFO latencystats, LATENCY
- * HISTOGRAM, and the way into the slow log. Thread-safe; noting a command costs one lookup and two atomic additions,
- * and allocates nothing.
+ * Records the execution time of each command, excluding replication, for INFO latencystats, LATENCY HISTOGRAM and the
+ * slow log. Thread-safe. Recording costs one lookup and two atomic additions, and does not allocate.
  */
 public final class CommandStats {
-    /** The figures of one command. */
+    /** The statistics of one command. */
     public static final class Cell {
         final String name;
         public final LatencyBuckets latencies = new LatencyBuckets();
@@ -36,7 +35,7 @@ public final class CommandStats {
     private static final int NEAR = 256;
 
     private final Map<String, Cell> cells = new ConcurrentHashMap<>();
-    /** Found by the name's hash; a race or a collision costs a look-up in {@link #cells}. */
+    /** A direct-mapped cache, indexed by the name's hash. A race or a collision costs a lookup in {@link #cells}. */
     private volatile @Nullable Cell[] near = new @Nullable Cell[NEAR];
     private final LongAdder total = new LongAdder();
     private volatile boolean tracking = true;
@@ -49,7 +48,7 @@ public final class CommandStats {
         this.events = events;
     }
 
-    /** Whether times are kept at all ({@code latency-tracking}). */
+    /** Enables or disables the recording of latencies ({@code latency-tracking}). */
     public void tracking(boolean on) {
         tracking = on;
     }
@@ -58,7 +57,7 @@ public final class CommandStats {
         return tracking;
     }
 
-    /** The percentiles that INFO shows, as they are named there. */
+    /** Sets the percentiles that INFO shows, spelled as they appear there. */
     public void percentiles(List<String> shown) {
         percentiles = shown;
     }
@@ -68,15 +67,15 @@ public final class CommandStats {
     }
 
     /**
-     * A command of a client was executed here.
+     * Records a client's command that was executed on this node.
      *
-     * @param nanos how long it ran
+     * @param nanos the execution time
      */
     public void ran(Request request, Args args, long nanos) {
         ran(request.spec(), request.clientId(), args, nanos);
     }
 
-    /** As above, when the request may have been answered already and so be in use for another one. */
+    /** Like the other overload, for when the request may already have been answered and recycled. */
     public void ran(CommandSpec spec, long clientId, Args args, long nanos) {
         total.increment();
         if (Transaction.isOne(spec)) {
@@ -87,7 +86,7 @@ public final class CommandStats {
         }
     }
 
-    /** Its commands by their own names. Their time is known only as a whole: each has the same part of it. */
+    /** Records a transaction's commands under their own names. Only the total time is known, so it is split evenly. */
     private void transaction(long clientId, Args args, long nanos) {
         Transaction queue = new Transaction();
         Args words = new Args();
@@ -115,7 +114,7 @@ public final class CommandStats {
     }
 
     private Cell cell(String name) {
-        // The name's hash is kept in the String; hashing the spec itself would read all of it.
+        // A String caches its hash, whereas hashing the spec would read all its fields.
         @Nullable Cell[] table = near;
         int at = name.hashCode() & (NEAR - 1);
         Cell cell = table[at];
@@ -126,12 +125,12 @@ public final class CommandStats {
         return cell;
     }
 
-    /** Commands run since the start, whatever was reset. */
+    /** Returns the number of commands executed since startup, regardless of resets. */
     public long total() {
         return total.sum();
     }
 
-    /** By command name, in order. */
+    /** Returns the statistics, sorted by command name. */
     public SortedMap<String, Cell> cells() {
         return new TreeMap<>(cells);
     }

@@ -10,17 +10,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to this node and the groups that it leads, found by comparing how things stand with how they stood.
- * Each thing is told by one node: that a member is gone by who leads, that somebody leads by himself. The newest 256.
- * Thread-safe by its lock.
+ * The newest 256 events of this node and the groups that it leads, detected by comparing consecutive samples. Only one
+ * node reports each event: a leader reports its own election and its unreachable members. Thread-safe (synchronized).
  */
 public final class EventLog {
     private static final int KEPT_MAX = 256;
 
-    /** @param kind one word for programs: start, leader, member, problem, snapshot or dump */
+    /** @param kind a machine-readable keyword: start, leader, member, problem, snapshot or dump */
     public record Event(long millis, String kind, String text) {}
 
-    /** A group at the last look. */
+    /** The state of a group in the previous sample. */
     private record Seen(boolean leads, long term, @Nullable String problem, long snapshots,
             Map<String, Boolean> followers) {
         static Seen of(GroupState group) {
@@ -39,7 +38,7 @@ public final class EventLog {
     private final Map<Integer, Seen> groups = new HashMap<>();
     private long dumps;
 
-    /** Compares. To be called about each second. */
+    /** Compares a sample with the previous one. Call it about once per second. */
     public synchronized void detectEvents(NodeSample now) {
         if (events.isEmpty()) {
             add(now.node().startMillis(), "start", "this node started");
@@ -48,7 +47,7 @@ public final class EventLog {
             Seen seen = Seen.of(group);
             Seen before = groups.getOrDefault(group.id(), new Seen(false, 0, null, seen.snapshots, Map.of()));
             if (seen.leads && (!before.leads || seen.term != before.term)) {
-                // He has not heard of the others yet, and misses nobody before the next look.
+                // A new leader has not contacted its followers yet, so ignore them until the next sample.
                 seen = seen.alone();
             }
             groups.put(group.id(), seen);
@@ -56,7 +55,7 @@ public final class EventLog {
         }
         long written = now.node().dump().count();
         if (written > dumps) {
-            add(now.millis(), "dump", "a dump of everything was written");
+            add(now.millis(), "dump", "a dump of all groups was written");
         }
         dumps = written;
     }
@@ -66,14 +65,15 @@ public final class EventLog {
             add(now.millis(), "leader", "this node leads " + name + " (term " + seen.term + ")");
         }
         if (!Objects.equals(seen.problem, before.problem)) {
-            add(now.millis(), "problem", name + (seen.problem == null ? " is well again" : ": " + seen.problem));
+            add(now.millis(), "problem", name + (seen.problem == null ? " is healthy again" : ": " + seen.problem));
         }
         if (seen.snapshots > before.snapshots) {
             add(now.millis(), "snapshot", "a snapshot of " + name + " was written");
         }
         seen.followers.forEach((peer, alive) -> {
             if (!alive.equals(before.followers.getOrDefault(peer, true))) {
-                add(now.millis(), "member", address(now, peer) + " is " + (alive ? "back in " : "gone from ") + name);
+                add(now.millis(), "member", address(now, peer) + " is " + (alive ? "reachable again in "
+                        : "unreachable in ") + name);
             }
         });
     }
@@ -90,7 +90,7 @@ public final class EventLog {
         }
     }
 
-    /** The newest first. */
+    /** Returns up to {@code count} events, newest first. */
     public synchronized List<Event> newest(long count) {
         return new ArrayList<>(events).subList(0, (int) Math.min(Math.max(0, count), events.size()));
     }

@@ -8,14 +8,13 @@ import dev.balsa.raft.GroupStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slot group as this node's replica of it stands. Immutable but for the times; a little behind the moment it is
- * read.
+ * The state of this node's replica of a group. Immutable except for {@code times}; may be slightly stale.
  *
- * @param leader null: nobody is known to lead it
- * @param leaderChanges how often a new leader was heard of
- * @param data what the group's loop has told
- * @param saved its snapshots
- * @param times of the steps of writes and reads
+ * @param leader null if no leader is known
+ * @param leaderChanges the number of leader changes observed
+ * @param data the statistics published by the group's event loop
+ * @param saved the state of its snapshots
+ * @param times the durations of the steps of writes and reads
  */
 public record GroupState(ClusterMap.Group spec, ClusterMap.@Nullable Node leader, long leaderChanges, GroupStatus raft,
         GroupStats data, SavedState.View saved, GroupTimes times) {
@@ -31,7 +30,7 @@ public record GroupState(ClusterMap.Group spec, ClusterMap.@Nullable Node leader
         return raft.role().equals("leader");
     }
 
-    /** Whether the replica can take entries. */
+    /** Returns whether the replica can append entries. */
     boolean isWell() {
         return raft.problem() == null;
     }

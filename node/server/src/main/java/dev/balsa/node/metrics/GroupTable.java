@@ -12,50 +12,55 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures that each group has: a part of its line in INFO, a field of BALSA STATUS, a family for Prometheus.
+ * The per-group metrics. Each can be a field of the group's INFO line, a field of BALSA STATUS and a Prometheus family.
  * Stateless.
  */
 public final class GroupTable {
     public static final List<Metric<GroupState>> ALL = List.of(
-            gauge("balsa_group_has_leader", "Whether a leader is known here.", group -> group.leader() != null),
+            gauge("balsa_group_has_leader",
+                    "1 if this node knows a leader of the group.", group -> group.leader() != null),
             gauge("balsa_group_is_leader", "1 if this node is the leader of the group.", GroupState::leads),
             gauge("balsa_group_leads", "Alias of balsa_group_is_leader.", GroupState::leads),
             gauge("balsa_group_healthy", "1 if the local replica can append log entries.", GroupState::isWell),
             gauge("balsa_group_well", "Alias of balsa_group_healthy.", GroupState::isWell),
             info("slots", "slots").text(GroupTable::slots),
             info("role", "role").text(group -> group.raft().role()),
-            info("term", "term").number(group -> group.raft().term()).gauge("balsa_group_term", "The Raft term."),
+            info("term", "term").number(group -> group.raft().term()).gauge("balsa_group_term",
+                    "Current Raft term of the group."),
             info("leader", "leader").text(group -> group.leader() == null ? "" : group.leader().id()),
-            counter("balsa_group_leader_changes_total", "How often this node has heard of a new leader.",
+            counter("balsa_group_leader_changes_total",
+                    "Number of leader changes of the group that this node has observed.",
                     GroupState::leaderChanges),
             info("first", "first-index").number(group -> group.raft().firstIndex()),
             info("last", "last-index").number(group -> group.raft().lastIndex())
-                    .gauge("balsa_group_last_index", "The last entry in the log here."),
+                    .gauge("balsa_group_last_index", "Index of the last entry in this node's Raft log."),
             info("committed", "committed-index").number(group -> group.raft().committedIndex())
-                    .gauge("balsa_group_committed_index", "The last entry that a majority has."),
+                    .gauge("balsa_group_committed_index", "Index of the last committed Raft log entry."),
             info("applied", "applied-index").number(group -> group.raft().appliedIndex())
-                    .gauge("balsa_group_applied_index", "The last entry that was executed here."),
+                    .gauge("balsa_group_applied_index", "Index of the last Raft log entry applied on this node."),
             info("snapshot", "snapshot-index").number(group -> group.raft().snapshotIndex())
-                    .gauge("balsa_group_snapshot_index", "The last entry in the newest snapshot."),
+                    .gauge("balsa_group_snapshot_index", "Index of the last Raft log entry in the newest snapshot."),
             info("lag", "").number(GroupTable::lag),
             info("log_bytes", "log-bytes").number(group -> group.raft().logBytes())
-                    .gauge("balsa_group_log_bytes", "The log on disk."),
+                    .gauge("balsa_group_log_bytes", "Size of the group's Raft log on disk, in bytes."),
             info("keys", "keys").number(group -> group.data().keyCount())
-                    .gauge("balsa_group_keys", "Keys of all databases."),
+                    .gauge("balsa_group_keys", "Number of keys in the group, over all databases."),
             info("bytes", "used-bytes").number(group -> group.data().usedBytes())
-                    .gauge("balsa_group_used_bytes", "Keys, values and their tables."),
+                    .gauge("balsa_group_used_bytes", "Memory used by the group's keys, values and tables, in bytes."),
             info("log_time", "log-millis").number(group -> group.data().logMillis()),
             info("problem", "").text(GroupTable::problem),
-            gauge("balsa_snapshot_age_seconds", "Time since the newest snapshot was written, or since the start.",
+            gauge("balsa_snapshot_age_seconds",
+                    "Time since the group's newest snapshot, or since startup if there is none, in seconds.",
                     group -> Math.max(0, System.currentTimeMillis() - group.saved().lastMillis()) / 1e3));
 
     static final List<Metric<GroupState>> TIMES = List.of(
-            histogram("balsa_fsync_seconds", "How long the disk took for the end of the log.",
+            histogram("balsa_fsync_seconds", "Time to write and sync new Raft log entries, in seconds.",
                     group -> group.times().syncs()),
-            histogram("balsa_commit_seconds", "How long entries took from here to a majority and back.",
+            histogram("balsa_commit_seconds",
+                    "Time from proposing a Raft log entry to its commit by a quorum, in seconds.",
                     group -> group.times().commits()),
             histogram("balsa_read_round_seconds",
-                    "How long a majority took to confirm that reads may be answered here.",
+                    "Time for a quorum to confirm a linearizable read (ReadIndex round), in seconds.",
                     group -> group.times().readRounds()));
 
     private GroupTable() {}
@@ -70,7 +75,7 @@ public final class GroupTable {
                 .orElse(raft.committedIndex() - raft.appliedIndex());
     }
 
-    /** Only of a replica that is not well: why. */
+    /** Returns why the replica is unhealthy, or null if it is healthy. */
     private static @Nullable String problem(GroupState group) {
         String problem = group.raft().problem();
         return problem == null ? null : problem.replace(',', ';').replace('\r', ' ').replace('\n', ' ');

@@ -8,18 +8,17 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * A few figures each 5 s for an hour and each 2 min for a day, so that charts are there when somebody looks: 100 KB,
- * whatever happens. Points lie at whole multiples of their distance, so those of several nodes can be added. Thread-safe
- * by its lock.
+ * A fixed-size (100 KB) history of a few metrics for charts: every 5 s for an hour, and every 2 min for a day. Points
+ * are aligned to multiples of their interval, so the points of several nodes can be added. Thread-safe (synchronized).
  */
 public final class History {
     public static final int STEP_SECONDS = 5;
     static final int LONG_STEP_SECONDS = 120;
     private static final int POINTS = 720;
-    /** Where there is no point: the process did not run, or was held up. */
+    /** Marks a missing point: the process was not running or was paused. */
     private static final long NOTHING = -1;
 
-    /** @param counts whether the source only grows, so that the figure is what it grows by in a second */
+    /** @param counts whether the source is a counter, which is recorded as a rate per second */
     private record Row(String name, boolean counts, ToLongFunction<NodeSample> source) {}
 
     private static final List<Row> ROWS = List.of(
@@ -36,11 +35,11 @@ public final class History {
             new Row("cpu-millis", true, reading -> (long) (1_000 * (reading.process().userSeconds()
                     + reading.process().systemSeconds()))));
 
-    /** The newest points at one distance. */
+    /** A ring buffer of the newest points at one interval. */
     private static final class Series {
         private final int stepSeconds;
         private final long[][] points = new long[ROWS.size()][POINTS];
-        /** Number of the newest point since 1970, and of the oldest that was ever made. */
+        /** The numbers of the newest point and of the first one ever recorded, in intervals since the Unix epoch. */
         private long last = -1;
         private long first = -1;
 
@@ -75,18 +74,18 @@ public final class History {
     private int farCount;
     private long beforeMillis;
 
-    /** Takes the figures as they are. To be called each {@link #STEP_SECONDS}. */
+    /** Records the current values. Call it every {@link #STEP_SECONDS}. */
     public void take(NodeSample reading) {
         take(reading.millis(), ROWS.stream().mapToLong(row -> row.source.applyAsLong(reading)).toArray());
     }
 
-    /** @param figures in the order of the rows */
+    /** @param figures the values in row order */
     public synchronized void take(long millis, long[] figures) {
         long seconds = millis / 1_000;
         long elapsed = millis - beforeMillis;
         long[] values = new long[ROWS.size()];
         for (int i = 0; i < values.length; i++) {
-            // A reset makes a counter jump back; that is no rate.
+            // A reset decreases a counter; do not report a negative rate.
             values[i] = ROWS.get(i).counts ? Math.max(0, figures[i] - before[i]) * 1_000 / Math.max(1, elapsed)
                     : figures[i];
             before[i] = figures[i];
@@ -109,7 +108,7 @@ public final class History {
         far.add(seconds, values);
     }
 
-    /** Writes a map: the distance of the points, when the newest was made, and each figure's points, oldest first. */
+    /** Writes a map with the interval, the time of the newest point, and each metric's points, oldest first. */
     public synchronized void write(RespWriter reply, long seconds) {
         Series series = seconds <= STEP_SECONDS * (long) POINTS ? near : far;
         long wanted = Math.clamp(seconds / series.stepSeconds, 1, POINTS);

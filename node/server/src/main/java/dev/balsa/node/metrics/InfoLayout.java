@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What INFO looks like: the sections and fields of Redis in its order, with what is always the same here. A name
- * without a value is the place of a figure. Figures without a place come last in their section. Stateless.
+ * The layout of INFO: Redis' sections and fields in Redis' order, with the values that are constant in Balsa. A name
+ * without a value is a placeholder for a metric. Metrics without a placeholder come last in their section. Stateless.
  */
 public final class InfoLayout {
     private static final String TITLE = "# ";
@@ -239,7 +239,7 @@ public final class InfoLayout {
         return ordered(places, table.stream().filter(figure -> figure.name().section().equals(title)).toList());
     }
 
-    /** The parts of a group's line. */
+    /** Returns the fields of a group's line, in order. */
     public static <S> List<Metric<S>> group(List<Metric<S>> table) {
         return ordered(GROUP, table.stream().filter(figure -> !figure.name().field().isEmpty()).toList());
     }
@@ -248,7 +248,7 @@ public final class InfoLayout {
         Map<String, Metric<S>> rest = new LinkedHashMap<>();
         for (Metric<S> figure : figures) {
             if (rest.put(figure.name().field(), figure) != null) {
-                throw new IllegalArgumentException("two figures are called " + figure.name().field());
+                throw new IllegalArgumentException("duplicate metric name: " + figure.name().field());
             }
         }
         List<Metric<S>> lines = new ArrayList<>();
@@ -257,7 +257,7 @@ public final class InfoLayout {
             String name = place.substring(0, colon);
             String always = place.substring(colon + 1);
             lines.add(always.isEmpty()
-                    ? Objects.requireNonNull(rest.remove(name), () -> "no figure is called " + name)
+                    ? Objects.requireNonNull(rest.remove(name), () -> "no metric is named " + name)
                     : new InfoName<S>("", name).text(_ -> always));
         }
         lines.addAll(rest.values());

@@ -16,14 +16,14 @@ import javax.management.openmbean.CompositeData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What held the process up for longer than {@code latency-monitor-threshold}, by kind of event, as Redis' latency
- * monitor keeps it: the newest 160 samples, at most one a second, the worst of it. Thread-safe.
+ * The latency monitor, as in Redis. For each kind of event it keeps the newest 160 samples that reach
+ * {@code latency-monitor-threshold}, one per second with that second's maximum. Thread-safe.
  */
 public final class LatencyEvents implements AutoCloseable {
-    /** A command that is slow by its complexity. */
+    /** A command without the FAST flag, whose time may grow with the data. */
     public static final String COMMAND = "command";
 
-    /** A command that is never slow by its complexity. */
+    /** A command with the FAST flag, whose time complexity is low. */
     public static final String FAST_COMMAND = "fast-command";
 
     /** A pause of the Java garbage collector. */
@@ -32,13 +32,13 @@ public final class LatencyEvents implements AutoCloseable {
     private static final int SAMPLES_MAX = 160;
     private static final String GC_NOTIFICATION = "com.sun.management.gc.notification";
 
-    /** @param seconds since 1970 */
+    /** @param seconds the Unix time */
     public record Sample(long seconds, long millis) {}
 
     /**
      * The samples of an event, oldest first.
      *
-     * @param maxMillis of all, also of those no longer kept
+     * @param maxMillis the all-time maximum, including discarded samples
      */
     public record History(String event, long maxMillis, List<Sample> samples) {
         public Sample latest() {
@@ -65,7 +65,7 @@ public final class LatencyEvents implements AutoCloseable {
     public LatencyEvents(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            // The cycles of a concurrent collector hold nobody up; its pauses are told by another bean.
+            // The cycles of a concurrent collector do not pause the application; another bean reports its pauses.
             if (collector instanceof NotificationEmitter emitter && !collector.getName().endsWith("Cycles")) {
                 emitter.addNotificationListener(pauses, null, null);
                 collectors.add(emitter);
@@ -82,12 +82,12 @@ public final class LatencyEvents implements AutoCloseable {
         return thresholdMillis;
     }
 
-    /** Every pause of the collector, whatever the threshold. */
+    /** Returns all collector pauses, regardless of the threshold. */
     LatencyBuckets gcPauses() {
         return gcPauses;
     }
 
-    /** An event took so long. Costs one volatile read when it is not kept. */
+    /** Records an event's duration. Costs one volatile read if it is below the threshold. */
     void took(String event, long nanos) {
         long threshold = thresholdMillis;
         if (threshold > 0 && nanos >= threshold * 1_000_000) {
@@ -118,20 +118,20 @@ public final class LatencyEvents implements AutoCloseable {
         }
     }
 
-    /** All events that happened, by name. */
+    /** Returns the histories of all recorded events, sorted by name. */
     public synchronized List<History> all() {
         List<History> all = new ArrayList<>();
         events.forEach((event, series) -> all.add(new History(event, series.maxMillis, List.copyOf(series.samples))));
         return all;
     }
 
-    /** The history of an event; null if it never happened. */
+    /** Returns the history of an event, or null if it never occurred. */
     public synchronized @Nullable History history(String event) {
         Series series = events.get(event);
         return series == null ? null : new History(event, series.maxMillis, List.copyOf(series.samples));
     }
 
-    /** Forgets these events, or (none given) all; returns how many there were. */
+    /** Deletes the named events, or all if no name is given, and returns the number deleted. */
     public synchronized int reset(Collection<String> names) {
         int before = events.size();
         if (names.isEmpty()) {
@@ -148,7 +148,7 @@ public final class LatencyEvents implements AutoCloseable {
             try {
                 collector.removeNotificationListener(pauses);
             } catch (ListenerNotFoundException _) {
-                // It was never there: nothing to remove.
+                // The listener was not registered.
             }
         }
     }

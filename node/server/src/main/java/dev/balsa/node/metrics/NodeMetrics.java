@@ -5,7 +5,7 @@ import dev.balsa.proxy.metrics.MetricsText;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a node says to Prometheus and to probes. No group's loop is waited for. Immutable. */
+/** A node's replies to Prometheus scrapes and readiness probes. Never waits for a group's event loop. Immutable. */
 public record NodeMetrics(Supplier<NodeSample> readings, Readiness readiness) implements MetricsSource {
     @Override
     public @Nullable String unready() {

@@ -11,12 +11,15 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The node as one INFO or one scrape finds it: what several figures need is looked up once. Owned by one thread. */
+/**
+ * The state of the node for one INFO or one scrape. Values that several metrics need are computed once. Owned by one
+ * thread.
+ */
 public final class NodeSample {
     /**
-     * Where everything is read.
+     * The sources of all values.
      *
-     * @param stats of the commands that the groups run
+     * @param stats the statistics of the commands that the groups execute
      */
     public record Sources(NodeState node, Settings settings, CommandStats stats, SlowLog slowLog, LatencyEvents events,
             Sampler sampler) {}
@@ -24,12 +27,12 @@ public final class NodeSample {
     /**
      * One database, over all groups.
      *
-     * @param expiring keys that expire
-     * @param fieldsExpiring hashes of which fields expire
+     * @param expiring the number of keys with a TTL
+     * @param fieldsExpiring the number of hashes with field TTLs
      */
     record Database(String name, long keys, long expiring, long fieldsExpiring) {}
 
-    /** Asked when the first figure needs it. */
+    /** A lazily computed value. */
     private static final class Once<T> {
         private final Supplier<T> source;
         private @Nullable T found;
@@ -62,7 +65,7 @@ public final class NodeSample {
         this.cluster = new Once<>(() -> ClusterStats.of(sources.node));
     }
 
-    /** When, in milliseconds since 1970. */
+    /** Returns the time of the sample, in milliseconds since the Unix epoch. */
     long millis() {
         return millis;
     }
@@ -116,27 +119,27 @@ public final class NodeSample {
         return Math.max(0, millis - sources.node.startMillis()) / 1000;
     }
 
-    /** The dump of all groups. */
+    /** Returns the state of the dump, which covers all groups. */
     Saves dump() {
         return Saves.of(List.of(sources.node.dump()), millis);
     }
 
-    /** Those of the groups, which shorten their logs as a rewrite does Redis' appendonly file. */
+    /** Returns the state of the groups' snapshots, which compact their logs as an AOF rewrite does in Redis. */
     Saves snapshots() {
         return Saves.of(groups().stream().map(GroupState::saved).toList(), millis);
     }
 
-    /** Of what each group counts for itself. */
+    /** Returns the sum of a statistic over all groups. */
     public long sum(ToLongFunction<GroupStats> figure) {
         return groups().stream().map(GroupState::data).mapToLong(figure).sum();
     }
 
-    /** Of what is about the same in every group. */
+    /** Returns the maximum of a statistic that is about the same in every group. */
     long most(ToLongFunction<GroupStats.Scripts> figure) {
         return groups().stream().map(group -> group.data().scripts()).mapToLong(figure).max().orElse(0);
     }
 
-    /** Exact bytes of keys, values and tables: what maxmemory bounds. */
+    /** Returns the exact size in bytes of keys, values and tables, which maxmemory limits. */
     public long usedBytes() {
         return sum(GroupStats::usedBytes);
     }
@@ -153,19 +156,19 @@ public final class NodeSample {
         return Long.parseLong(setting("maxmemory"));
     }
 
-    /** Physical memory of the process; where the system does not say, what is known. */
+    /** Returns the resident set size, or the size of the data if the system does not report it. */
     long residentBytes() {
         long resident = process().residentBytes();
         return resident < 0 ? usedBytes() : resident;
     }
 
-    /** Those that take most memory, as many as metrics-prefixes says. */
+    /** Returns the key prefixes that use the most memory, at most metrics-prefixes of them. */
     List<KeyCounts.Prefix> prefixes() {
         long most = Long.parseLong(setting("metrics-prefixes"));
         return most == 0 ? List.of() : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
     }
 
-    /** Those that have keys. */
+    /** Returns the non-empty databases. */
     List<Database> databases() {
         List<Database> found = new ArrayList<>();
         for (int i = 0; i < sources.node.config().databases(); i++) {

@@ -19,90 +19,93 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the administration sees of its node, and what it can have it do. Thread-safe; reading is cheap enough for every
- * INFO. Futures may complete on any thread.
+ * The node's state and operations, as used by administrative commands. Thread-safe; the getters are cheap enough for
+ * every INFO. Futures may complete on any thread.
  */
 public interface NodeState extends TopologyView {
-    /** What it was started with. */
+    /** The startup configuration. */
     NodeConfig config();
 
-    /** When the process began, milliseconds since 1970. */
+    /** The start time of the process, in milliseconds since the Unix epoch. */
     long startMillis();
 
-    /** What its clients meet. */
+    /** The frontend that serves the node's clients. */
     Frontend frontend();
 
-    /** Bytes that keys, values and tables of all groups take here; may be a little behind. */
+    /** The bytes used by the keys, values and tables of all local groups; may be slightly stale. */
     long usedBytes();
 
     /** Every group that has a replica here, in the order of their ids. */
     List<GroupState> groups();
 
-    /** How many groups the cluster is to have; 0: as many as there are. */
+    /** The desired number of groups; 0 if no change is requested. */
     int desiredGroups();
 
-    /** Ids of the members of a group, as the replica here knows them; of one that is not in the map its address. */
+    /**
+     * The ids of a group's members according to the local replica. A member that is not in the map appears by address.
+     */
     List<String> members(int group);
 
     /** Returns the operators' preferences for leaders and replicas. */
     PlacementPolicy policy();
 
-    /** What this node may write. */
+    /** The cluster version, which determines the formats that this node may write. */
     ClusterVersion level();
 
-    /** Which slots the groups began with. */
+    /** The initial assignment of slots to groups. */
     FirstSlots firstSlots();
 
-    /** What the groups led here do about their slots, a sentence for each that does something. */
+    /** One sentence for each group led by this node that is migrating slots. */
     List<String> moves();
 
-    /** What the balance by load does next, or why nothing; empty unless the metadata group is led here. */
+    /**
+     * The load balancer's next step, or the reason why there is none; empty unless this node leads the metadata group.
+     */
     String balance();
 
-    /** Whether a replica here has long had entries that it has not applied. */
+    /** Returns whether a local replica has had unapplied entries for a long time. */
     boolean isBehind();
 
-    /** What clients have had the replica of a group do. */
+    /** The client load on the local replica of a group. */
     GroupLoad.Counters load(int group);
 
-    /** How it goes with the backups that this node keeps. */
+    /** The state of this node's automatic backups. */
     ContinuousBackup.Stats backups();
 
-    /** Has a backup begin at once. False: one is being written, or this node keeps none. */
+    /** Starts a backup immediately. Returns false if one is in progress, or if this node takes no backups. */
     boolean backUp();
 
-    /** Servers of Redis that follow this node, each as INFO shows it. */
+    /** The connected Redis replicas, formatted for INFO. */
     List<String> followers();
 
-    /** Writes the dump of everything here that was answered before; completes when it is on disk. */
+    /** Writes a dump with all local data that was acknowledged before the call; completes when it is on disk. */
     CompletableFuture<Void> save();
 
-    /** As {@link #save}, and a node that is alone writes nothing after it, unless it fails: the process is to end. */
+    /** Like {@link #save}, for shutdown: unless it fails, a standalone node accepts no writes afterwards. */
     CompletableFuture<Void> saveLast();
 
-    /** The dumps that {@link #save} has written. */
+    /** The state of the dumps written by {@link #save}. */
     SavedState.View dump();
 
-    /** Commands applied since the newest of them was begun. */
+    /** The number of commands applied since the newest dump was started. */
     long changesSinceDump();
 
-    /** Snapshots of every replica here, which shorten their logs; completes when all are on disk. */
+    /** Takes a snapshot of every local replica, which compacts its log; completes when all are on disk. */
     CompletableFuture<Void> rewriteLogs();
 
     /**
-     * Hands over the leadership of every group led here.
+     * Transfers the leadership of every group that this node leads.
      *
-     * @param nodeId to whom; null: to the member that has most of the log
-     * @return true when none is led here any more
+     * @param nodeId the new leader, or null for the member with the longest log
+     * @return true if this node no longer leads any group
      */
     CompletableFuture<Boolean> transferAll(@Nullable String nodeId);
 
-    /** Ends the process: hands over leadership (unless {@code now}), then closes everything. Returns at once. */
+    /** Shuts the process down: transfers leadership unless {@code now}, then closes everything. Returns immediately. */
     void shutdown(boolean now);
 
     /**
-     * 40 hex digits over everything in this node's replica of a group, the same on every replica that has applied the
-     * same index.
+     * A digest (40 hex digits) of the local replica of a group. It is equal on all replicas at the same applied index.
      */
     CompletableFuture<Digest> digest(int group);
 
@@ -143,22 +146,22 @@ public interface NodeState extends TopologyView {
                 .allMatch(ReplicationStats.Replica::alive);
     }
 
-    /** Which keys take the memory of the groups that are led here, as far as that is known. */
+    /** The current estimate of memory usage by key prefix, for the groups that this node leads. */
     CompletableFuture<KeyCounts> keyCounts();
 
-    /** As {@link #keyCounts}, as of the last time that all were counted; asks no loop. */
+    /** Like {@link #keyCounts}, as of the last complete count. Does not query the event loops. */
     KeyCounts lastKeyCounts();
 
-    /** The users as this node knows them. */
+    /** This node's copy of the ACL users. */
     Definition users();
 
-    /** Forgets the counters that CONFIG RESETSTAT resets. */
+    /** Resets the counters, for CONFIG RESETSTAT. */
     void resetCounts();
 
-    /** When the replicas here remove keys that are dead by log time. */
+    /** Sets when the local replicas remove keys that have expired by log time. */
     void expiry(Expiry when);
 
-    /** The client connection with this id, null if it is gone or was another node's. */
+    /** Returns the client connection with this id, or null if it is closed or belongs to another node. */
     @Nullable Client client(long clientId);
 
     /**
@@ -167,6 +170,6 @@ public interface NodeState extends TopologyView {
      */
     record Client(String address, String name) {}
 
-    /** @param index the applied index that {@code hex} is the state after */
+    /** @param index the applied index at which {@code hex} was computed */
     record Digest(long index, String hex) {}
 }

@@ -31,27 +31,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of a node, in the order that Prometheus gets them in; INFO's is in {@link InfoLayout}. Names that begin
- * with redis are those of redis_exporter, so dashboards and alerts for Redis go on. Stateless.
+ * The metrics of a node, in Prometheus order; {@link InfoLayout} defines the order in INFO. Names that begin with redis
+ * are those of redis_exporter, so existing Redis dashboards and alerts keep working. Stateless.
  */
 public final class NodeTable {
     private static final String RATIO = "%.2f";
     private static final String SECONDS = "%.6f";
-    /** The labels of redis_instance_info, as INFO calls them. */
+    /** The INFO fields that are the labels of redis_instance_info. */
     private static final List<String> IDENTITY = List.of("role", "redis_version", "redis_build_id", "redis_mode", "os",
             "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid");
 
     private static final List<Metric<NodeSample.Database>> DATABASE = List.of(
             new InfoName<NodeSample.Database>("", "keys").number(NodeSample.Database::keys)
-                    .gauge("redis_db_keys", "Keys of a database."),
+                    .gauge("redis_db_keys", "Number of keys, by database."),
             new InfoName<NodeSample.Database>("", "expires").number(NodeSample.Database::expiring)
-                    .gauge("redis_db_keys_expiring", "Keys of a database that have a deadline."),
+                    .gauge("redis_db_keys_expiring", "Number of keys with a TTL, by database."),
             new InfoName<NodeSample.Database>("", "avg_ttl").number(_ -> 0),
             new InfoName<NodeSample.Database>("", "subexpiry").number(NodeSample.Database::fieldsExpiring));
 
     public static final List<Metric<NodeSample>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
-            gauges("redis_instance_info", "What runs there.", NodeTable::identity),
+            gauges("redis_instance_info",
+                    "Always 1; the labels give the server's version, role and mode.", NodeTable::identity),
             server("redis_version").text(_ -> Versions.REDIS),
             server("redis_build_id").text(_ -> ClusterIds.sha1(Versions.BALSA).substring(0, 16)),
             server("redis_mode").word("cluster", "standalone", now -> now.node().clusterEnabled()),
@@ -63,10 +64,10 @@ public final class NodeTable {
             server("tcp_port").number(NodeTable::tcpPort),
             server("server_time_usec").number(now -> now.millis() * 1000),
             server("uptime_in_seconds").number(NodeSample::uptimeSeconds)
-                    .gauge("redis_uptime_in_seconds", "Time since the start."),
+                    .gauge("redis_uptime_in_seconds", "Time since the process started, in seconds."),
             server("uptime_in_days").number(now -> now.uptimeSeconds() / 86_400),
             server("process_id").number(_ -> ProcessHandle.current().pid())
-                    .gauge("redis_process_id", "Of the Java process."),
+                    .gauge("redis_process_id", "Process id of the server."),
             server("lru_clock").number(now -> now.millis() / 1000 & 0xffffff),
             server("executable").text(_ -> ProcessHandle.current().info().command().orElse("java")),
             server("config_file").text(now -> now.node().config().file() == null ? ""
@@ -78,84 +79,92 @@ public final class NodeTable {
 
             memory("lazyfreed_objects").number(now -> now.sum(GroupStats::freedLater)),
             memory("used_memory").bytes(NodeSample::usedBytes)
-                    .gauge("redis_memory_used_bytes", "Keys, values and their tables."),
+                    .gauge("redis_memory_used_bytes", "Memory used by keys, values and their tables, in bytes."),
             memory("used_memory_rss").bytes(NodeSample::residentBytes)
-                    .gauge("redis_memory_used_rss_bytes", "Physical memory of the process."),
+                    .gauge("redis_memory_used_rss_bytes", "Resident set size of the process, in bytes."),
             memory("used_memory_peak").bytes(NodeSample::peakBytes)
-                    .gauge("redis_memory_used_peak_bytes", "The most that keys and values took."),
+                    .gauge("redis_memory_used_peak_bytes",
+                            "Peak memory used by keys, values and their tables, in bytes."),
             memory("used_memory_peak_perc").decimal("%.2f%%", NodeSample::peakPercent),
             memory("used_memory_dataset").number(NodeSample::usedBytes)
-                    .gauge("redis_memory_used_dataset_bytes", "Keys, values and their tables."),
+                    .gauge("redis_memory_used_dataset_bytes",
+                            "Size of the data set in bytes; same as redis_memory_used_bytes."),
             memory("allocator_allocated").number(NodeSample::usedBytes),
             memory("allocator_active").number(NodeSample::usedBytes),
             memory("allocator_resident").number(NodeSample::residentBytes),
             memory("used_memory_scripts").bytes(now -> now.sum(group -> group.scripts().bytes()))
-                    .gauge("redis_memory_used_scripts_bytes", "Scripts and functions."),
+                    .gauge("redis_memory_used_scripts_bytes", "Memory used by scripts and functions, in bytes."),
             memory("maxmemory").bytes(NodeSample::maxMemoryBytes)
-                    .gauge("redis_memory_max_bytes", "maxmemory, 0 = no limit."),
-            gauge("redis_config_maxmemory", "maxmemory, by its other name.", NodeSample::maxMemoryBytes),
+                    .gauge("redis_memory_max_bytes", "Memory limit (maxmemory) in bytes; 0 means no limit."),
+            gauge("redis_config_maxmemory",
+                    "Memory limit in bytes; same as redis_memory_max_bytes.", NodeSample::maxMemoryBytes),
             memory("maxmemory_policy").text(now -> now.setting("maxmemory-policy")),
             memory("total_system_memory").bytes(now -> now.process().machineBytes())
-                    .gauge("redis_total_system_memory_bytes", "Of the machine or container."),
+                    .gauge("redis_total_system_memory_bytes", "Total memory of the machine or container, in bytes."),
             memory("mem_fragmentation_ratio").decimal(RATIO, now ->
                     now.usedBytes() == 0 ? 1 : (double) now.residentBytes() / now.usedBytes())
-                    .gauge("redis_mem_fragmentation_ratio", "Physical memory by that of keys and values."),
+                    .gauge("redis_mem_fragmentation_ratio",
+                            "Ratio of the resident set size to the memory used by data."),
             memory("mem_fragmentation_bytes").number(now -> now.residentBytes() - now.usedBytes()),
             memory("number_of_cached_scripts").number(now -> now.most(GroupStats.Scripts::cached))
-                    .gauge("redis_number_of_cached_scripts", "Scripts that EVALSHA finds."),
+                    .gauge("redis_number_of_cached_scripts", "Number of scripts in the script cache."),
             memory("number_of_functions").number(now -> now.most(GroupStats.Scripts::functions))
-                    .gauge("redis_number_of_functions", "Functions for FCALL."),
+                    .gauge("redis_number_of_functions", "Number of loaded functions."),
             memory("number_of_libraries").number(now -> now.most(GroupStats.Scripts::libraries))
-                    .gauge("redis_number_of_libraries", "Libraries of functions."),
+                    .gauge("redis_number_of_libraries", "Number of loaded function libraries."),
             Jvm.HEAP_USED.from(_ -> Jvm.now()),
 
             persistence("loading").number(_ -> 0)
-                    .gauge("redis_loading_dump_file", "Always 0: who loads serves nobody yet."),
+                    .gauge("redis_loading_dump_file", "Always 0: a node serves no requests while it loads a dump."),
             persistence("rdb_changes_since_last_save").number(now -> now.node().changesSinceDump())
-                    .gauge("redis_rdb_changes_since_last_save", "Writes since the last dump."),
+                    .gauge("redis_rdb_changes_since_last_save", "Number of writes since the last RDB dump."),
             persistence("rdb_bgsave_in_progress").flag(now -> now.dump().running())
-                    .gauge("redis_rdb_bgsave_in_progress", "Whether a dump is being written."),
+                    .gauge("redis_rdb_bgsave_in_progress", "1 if an RDB dump is being written."),
             persistence("rdb_last_save_time").number(now -> now.node().dump().lastMillis() / 1000)
-                    .gauge("redis_rdb_last_save_timestamp_seconds", "When the last dump was written."),
+                    .gauge("redis_rdb_last_save_timestamp_seconds", "Unix time of the last RDB dump, in seconds."),
             persistence("rdb_last_bgsave_status").word("ok", "err", now -> now.dump().allOk())
-                    .gauge("redis_rdb_last_bgsave_status", "Whether the last dump succeeded."),
+                    .gauge("redis_rdb_last_bgsave_status", "1 if the last RDB dump succeeded."),
             persistence("rdb_last_bgsave_time_sec").number(now -> now.dump().tookSeconds())
-                    .gauge("redis_rdb_last_bgsave_duration_sec", "How long it took, -1 = there is none."),
+                    .gauge("redis_rdb_last_bgsave_duration_sec",
+                            "Duration of the last RDB dump in seconds; -1 if there was none."),
             persistence("rdb_current_bgsave_time_sec").number(now -> now.dump().runningSeconds())
-                    .gauge("redis_rdb_current_bgsave_duration_sec", "How long one has been written."),
+                    .gauge("redis_rdb_current_bgsave_duration_sec",
+                            "Elapsed time of the running RDB dump in seconds; -1 if none is running."),
             persistence("rdb_saves").number(now -> now.node().dump().count()),
             persistence("aof_enabled").number(_ -> 1)
-                    .gauge("redis_aof_enabled", "Always 1: the log is always written."),
+                    .gauge("redis_aof_enabled", "Always 1: the Raft log replaces the AOF and is always enabled."),
             persistence("aof_rewrite_in_progress").flag(now -> now.snapshots().running())
-                    .gauge("redis_aof_rewrite_in_progress", "Whether a snapshot is being written."),
+                    .gauge("redis_aof_rewrite_in_progress", "1 if a Raft snapshot is being written."),
             persistence("aof_last_rewrite_time_sec").number(now -> now.snapshots().tookSeconds())
-                    .gauge("redis_aof_last_rewrite_duration_sec", "How long the last snapshot took."),
+                    .gauge("redis_aof_last_rewrite_duration_sec", "Duration of the last Raft snapshot in seconds,"
+                            + " maximum over all groups; -1 if there was none."),
             persistence("aof_current_rewrite_time_sec").number(now -> now.snapshots().runningSeconds()),
             persistence("aof_last_bgrewrite_status").word("ok", "err", now -> now.snapshots().allOk())
-                    .gauge("redis_aof_last_bgrewrite_status", "Whether the last snapshot succeeded."),
+                    .gauge("redis_aof_last_bgrewrite_status", "1 if the last Raft snapshot of every group succeeded."),
             persistence("aof_last_write_status").word("ok", "err", now ->
                     now.groups().stream().allMatch(GroupState::isWell))
-                    .gauge("redis_aof_last_write_status", "Whether the log takes writes."),
+                    .gauge("redis_aof_last_write_status", "1 if the Raft logs of all local replicas are writable."),
             persistence("aof_current_size").number(now ->
                     now.groups().stream().mapToLong(group -> group.raft().logBytes()).sum())
-                    .gauge("redis_aof_current_size_bytes", "The log on disk."),
+                    .gauge("redis_aof_current_size_bytes", "Total size of this node's Raft logs on disk, in bytes."),
 
             stats("instantaneous_ops_per_sec").number(now -> now.sampler().commandsPerSecond()),
             stats("instantaneous_input_kbps").decimal(RATIO, now -> now.sampler().inputBytesPerSecond() / 1024.0),
             stats("instantaneous_output_kbps").decimal(RATIO, now -> now.sampler().outputBytesPerSecond() / 1024.0),
             stats("expired_keys").number(now -> now.sum(GroupStats::expiredKeys))
-                    .counter("redis_expired_keys_total", "Keys that died of their deadline."),
+                    .counter("redis_expired_keys_total", "Number of keys removed because their TTL expired."),
             stats("evicted_keys").number(now -> now.sum(GroupStats::evictedKeys))
-                    .counter("redis_evicted_keys_total", "Keys removed because memory was full."),
+                    .counter("redis_evicted_keys_total", "Number of keys evicted because memory was full."),
             stats("keyspace_hits").number(now -> now.sum(GroupStats::hits))
-                    .counter("redis_keyspace_hits_total", "Reads that found their key."),
+                    .counter("redis_keyspace_hits_total", "Number of key lookups that found the key."),
             stats("keyspace_misses").number(now -> now.sum(GroupStats::misses))
-                    .counter("redis_keyspace_misses_total", "Reads that did not."),
+                    .counter("redis_keyspace_misses_total", "Number of key lookups that did not find the key."),
             stats("total_error_replies").number(now ->
                     now.frontend().stats().errorStats().values().stream().mapToLong(Long::longValue).sum())
-                    .counter("redis_total_error_replies", "Error replies."),
+                    .counter("redis_total_error_replies", "Number of error replies sent."),
             stats("unexpected_error_replies").number(now -> now.sum(GroupStats::failures))
-                    .counter("redis_unexpected_error_replies", "Commands that failed for a fault in Balsa."),
+                    .counter("redis_unexpected_error_replies",
+                            "Number of commands that failed because of a bug in Balsa."),
             stats("balsa_commands_executed_here").number(now -> now.stats().total()),
             new InfoName<NodeSample>("Latencystats", "latency_percentiles_usec_").written(NodeSample::stats,
                     NodeTable::percentiles),
@@ -165,9 +174,11 @@ public final class NodeTable {
             replication("master_port").number(replica(of ->
                     of.leader() == null ? 0 : ReplicationStats.shownPort(of.leader()))),
             replication("connected_slaves").number(now -> now.replication().live().size())
-                    .gauge("redis_connected_slaves", "Other members that follow this node and answer."),
+                    .gauge("redis_connected_slaves",
+                            "Number of reachable members that follow a group led by this node."),
             replication("master_link_status").word("up", "down", replica(of -> of.leader() != null))
-                    .gauge("redis_master_link_up", "Whether a leader is known, on nodes that lead nothing."),
+                    .gauge("redis_master_link_up",
+                            "1 if a leader of the metadata group is known. Reported only by nodes that lead no group."),
             replication("master_last_io_seconds_ago").number(replica(of -> of.leader() == null ? -1 : 0)),
             replication("master_sync_in_progress").number(replica(_ -> 0)),
             replication("slave_read_repl_offset").number(replica(ReplicationStats::offset)),
@@ -178,7 +189,8 @@ public final class NodeTable {
             replication("slave").written(now -> now.replication().live(), NodeTable::replicas),
             replication("master_replid").text(now -> ClusterIds.replicationId(now.node().map())),
             replication("master_repl_offset").number(now -> now.replication().offset())
-                    .gauge("redis_master_repl_offset", "Entries of the groups led here."),
+                    .gauge("redis_master_repl_offset", "Sum of the Raft log indexes of the groups that this node"
+                            + " leads, or of all its replicas if it leads none."),
             replication("repl_backlog_size").number(now -> now.node().config().logMemoryMaxBytes()),
             replication("redis_followers").number(now -> now.node().followers().size()),
             replication("redis_follower").written(now -> now.node().followers(), (all, text) -> {
@@ -188,58 +200,71 @@ public final class NodeTable {
             }),
 
             new InfoName<NodeSample>("CPU", "used_cpu_sys").decimal(SECONDS, now -> now.process().systemSeconds())
-                    .counter("redis_cpu_sys_seconds_total", "Processor time in the kernel."),
+                    .counter("redis_cpu_sys_seconds_total", "CPU time of the process in kernel mode, in seconds."),
             new InfoName<NodeSample>("CPU", "used_cpu_user").decimal(SECONDS, now -> now.process().userSeconds())
-                    .counter("redis_cpu_user_seconds_total", "Processor time in the program."),
+                    .counter("redis_cpu_user_seconds_total", "CPU time of the process in user mode, in seconds."),
 
             new InfoName<NodeSample>("Cluster", "cluster_enabled").flag(now -> now.node().clusterEnabled())
-                    .gauge("redis_cluster_enabled", "Whether there is a port for cluster-aware clients."),
-            gauge("redis_cluster_state", "Whether every slot is served.",
+                    .gauge("redis_cluster_enabled", "1 if cluster-port is open for cluster-aware clients."),
+            gauge("redis_cluster_state", "1 if every assigned slot belongs to a group that has a leader.",
                     cluster(of -> of.slots() == of.servedSlots())),
-            gauge("redis_cluster_slots_assigned", "Slots that belong to a group.", cluster(ClusterStats::slots)),
-            gauge("redis_cluster_slots_ok", "Slots whose group has a leader.", cluster(ClusterStats::servedSlots)),
-            gauge("redis_cluster_slots_pfail", "Always 0: a group has a leader or none.", cluster(_ -> 0)),
-            gauge("redis_cluster_slots_fail", "Slots whose group has no leader.",
+            gauge("redis_cluster_slots_assigned", "Number of slots assigned to a group.", cluster(ClusterStats::slots)),
+            gauge("redis_cluster_slots_ok",
+                    "Number of slots whose group has a leader.", cluster(ClusterStats::servedSlots)),
+            gauge("redis_cluster_slots_pfail",
+                    "Always 0: Balsa has no suspected-failure state for slots.", cluster(_ -> 0)),
+            gauge("redis_cluster_slots_fail", "Number of slots whose group has no leader.",
                     cluster(of -> of.slots() - of.servedSlots())),
-            gauge("redis_cluster_known_nodes", "Members of the cluster.", cluster(ClusterStats::nodes)),
-            gauge("redis_cluster_size", "Nodes that lead a group.", cluster(ClusterStats::leaders)),
+            gauge("redis_cluster_known_nodes", "Number of nodes in the cluster.", cluster(ClusterStats::nodes)),
+            gauge("redis_cluster_size",
+                    "Number of nodes that lead at least one group.", cluster(ClusterStats::leaders)),
 
             new InfoName<NodeSample>("Keyspace", "")
                     .each(NodeSample::databases, "db", NodeSample.Database::name, DATABASE),
-            gauge("redis_slowlog_length", "Commands in SLOWLOG.", now -> now.slowLog().length()),
-            gauges("balsa_info", "What runs there.", (now, text) -> text.sample(1, "version", Versions.BALSA,
+            gauge("redis_slowlog_length", "Number of entries in SLOWLOG.", now -> now.slowLog().length()),
+            gauges("balsa_info", "Always 1; the labels give the Balsa version, node id and Java version.", (now,
+                    text) -> text.sample(1, "version", Versions.BALSA,
                     "node", now.node().nodeId(), "java", Runtime.version().toString())),
             new InfoName<NodeSample>("Balsa_groups", "group").each(NodeSample::groups, "group", GroupState::name,
                     GroupTable.ALL, InfoLayout.group(GroupTable.ALL)),
-            gauges("balsa_follower_lag_entries", "Entries that a member lacks, at the leader.",
+            gauges("balsa_follower_lag_entries",
+                    "Replication lag of a follower in log entries, as reported by the leader.",
                     (now, text) -> followers(now, text, GroupStatus.Follower::lag)),
-            gauges("balsa_follower_alive", "Whether a member answers, at the leader.",
+            gauges("balsa_follower_alive", "1 if a follower responds, as reported by the leader.",
                     (now, text) -> followers(now, text, follower -> follower.alive() ? 1 : 0)),
             new InfoName<NodeSample>("", "").each(NodeSample::groups, "group", GroupState::name, GroupTable.TIMES),
 
-            histograms("balsa_command_seconds", "How long commands run once their turn has come.", (now, text) ->
+            histograms("balsa_command_seconds",
+                    "Execution time by command, excluding queuing and replication, in seconds.", (now, text) ->
                     now.stats().cells().forEach((name, cell) -> text.histogram(cell.latencies, "cmd", name))),
-            histogram("balsa_gc_pause_seconds", "Pauses of the Java garbage collector.",
+            histogram("balsa_gc_pause_seconds", "Duration of Java garbage collection pauses, in seconds.",
                     now -> now.events().gcPauses()),
-            gauges("balsa_memory_bytes", "Memory by what it is for; resident is all of the process.",
+            gauges("balsa_memory_bytes", "Memory usage in bytes, by kind: keys, heap, direct (network buffers) or"
+                    + " resident (the whole process).",
                     NodeTable::memoryByKind),
             Jvm.HEAP_MAX.from(_ -> Jvm.now()),
-            gauge("balsa_disk_free_bytes", "Room on the disk of the node's directory.", NodeTable::diskFreeBytes),
-            gauge("balsa_backup_last_timestamp_seconds", "Moment of the newest backup, on the node that keeps them.",
+            gauge("balsa_disk_free_bytes",
+                    "Free space on the file system of the data directory, in bytes.", NodeTable::diskFreeBytes),
+            gauge("balsa_backup_last_timestamp_seconds",
+                    "Unix time of the newest full backup in seconds, on the node that takes the backups.",
                     now -> now.node().backups().newestMillis() / 1000),
-            gauge("balsa_backup_log_timestamp_seconds", "Up to when each change is kept, on that node.",
+            gauge("balsa_backup_log_timestamp_seconds",
+                    "Unix time in seconds up to which changes are archived, on the node that takes the backups.",
                     now -> now.node().backups().logMillis() / 1000),
-            gauge("balsa_backup_failing", "Whether it could write nothing when it tried last.",
+            gauge("balsa_backup_failing",
+                    "1 if the last attempt to write a backup, archive changes or delete old backups failed.",
                     now -> now.node().backups().trouble().isEmpty() ? 0 : 1),
-            gauge("balsa_backup_configured", "Whether backup-to is set on this node.",
+            gauge("balsa_backup_configured", "1 if backup-to is set on this node.",
                     now -> now.setting("backup-to").isEmpty() ? 0 : 1),
-            counter("balsa_background_failures_total", "Exceptions that ended a thread or a run of a periodic task.",
+            counter("balsa_background_failures_total",
+                    "Number of exceptions that terminated a thread or a run of a periodic task.",
                     _ -> BackgroundFailures.count()),
-            gauge("balsa_disk_reserve_bytes", "Writes are refused with less room than this.",
+            gauge("balsa_disk_reserve_bytes",
+                    "Free disk space in bytes below which writes are rejected (disk-reserve-bytes).",
                     now -> now.node().config().diskReserveBytes()),
-            gauges("balsa_prefix_bytes", "Memory of keys by how their names begin, where they are led.",
+            gauges("balsa_prefix_bytes", "Memory usage in bytes by key prefix, for the groups that this node leads.",
                     (now, text) -> now.prefixes().forEach(row -> text.sample(row.bytes(), "prefix", row.name()))),
-            gauges("balsa_prefix_keys", "How many they are.",
+            gauges("balsa_prefix_keys", "Number of keys by key prefix, for the groups that this node leads.",
                     (now, text) -> now.prefixes().forEach(row -> text.sample(row.keys(), "prefix", row.name()))));
 
     private NodeTable() {}
@@ -264,12 +289,12 @@ public final class NodeTable {
         return new InfoName<>("Replication", field);
     }
 
-    /** Only on nodes that lead nothing. */
+    /** Restricts a metric to nodes that lead no group. */
     private static <V> Function<NodeSample, @Nullable V> replica(Function<ReplicationStats, V> value) {
         return now -> now.replication().master() ? null : value.apply(now.replication());
     }
 
-    /** Only where CLUSTER is served. */
+    /** Restricts a metric to nodes with cluster support enabled. */
     private static <V> Function<NodeSample, @Nullable V> cluster(Function<ClusterStats, V> value) {
         return now -> now.node().clusterEnabled() ? value.apply(now.cluster()) : null;
     }
@@ -327,7 +352,7 @@ public final class NodeTable {
         }
     }
 
-    /** Null when the disk does not say, which is what an alert can see. */
+    /** Returns null if the file system cannot be queried, so that an alert can detect the missing series. */
     private static @Nullable Long diskFreeBytes(NodeSample now) {
         try {
             return Files.getFileStore(now.node().config().dir()).getUsableSpace();

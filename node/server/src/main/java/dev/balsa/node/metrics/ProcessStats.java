@@ -8,15 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the system says of this process. Immutable.
+ * The operating system's statistics for this process. Immutable.
  *
- * @param residentBytes physical memory, -1 = the system does not say
- * @param userSeconds processor time in the program
- * @param systemSeconds processor time in the kernel on its behalf
+ * @param residentBytes the resident set size, or -1 if unknown
+ * @param userSeconds the CPU time in user mode
+ * @param systemSeconds the CPU time in kernel mode
  */
 public record ProcessStats(long residentBytes, double userSeconds, double systemSeconds, long machineBytes) {
     private static final long PAGE_BYTES = 4096;
-    /** Linux counts processor time for /proc in hundredths of a second, whatever the kernel's own tick. */
+    /** Linux reports CPU time in /proc in hundredths of a second, regardless of the kernel's tick rate. */
     private static final double TICKS_PER_SECOND = 100;
 
     public static ProcessStats now() {
@@ -26,13 +26,13 @@ public record ProcessStats(long residentBytes, double userSeconds, double system
         double kernel = 0;
         try {
             resident = Long.parseLong(read("/proc/self/statm").split(" ", -1)[1]) * PAGE_BYTES;
-            // The process's name, in parentheses, may hold blanks.
+            // The process name, in parentheses, may contain spaces.
             String stat = read("/proc/self/stat");
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             user = Long.parseLong(fields[11]) / TICKS_PER_SECOND;
             kernel = Long.parseLong(fields[12]) / TICKS_PER_SECOND;
         } catch (IOException | RuntimeException e) {
-            // Not Linux: what the JVM knows has to do.
+            // Not Linux: use the JVM's values.
         }
         return new ProcessStats(resident, user, kernel, system.getTotalMemorySize());
     }

@@ -17,24 +17,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node serves every key as well as others would, and has all data, so that the next one may be restarted.
- * What it lacks only the leaders know, so they are asked. Thread-safe.
+ * The readiness probe. A node is ready when it can serve every key and has caught up, so that the next node may be
+ * restarted. Only the leaders know the commit indexes, so the probe queries them. Thread-safe.
  */
 public final class Readiness {
-    /** Less than this is on its way at any time under load. */
+    /** The maximum lag in entries. Normal load keeps fewer than this in flight. */
     private static final long BEHIND_MAX = 1_000;
     private static final int ANSWER_MILLIS = 1_000;
     private static final Args STATUS = InternalCommand.STATUS.args();
 
     private final NodeState node;
     private final Members members;
-    /** Later on a long script holds entries up, too, and does so at all members. */
+    /** Whether the startup replay has finished. A later backlog, as from a long script, affects all members equally. */
     private volatile boolean replayed;
 
-    /** Questions to other members. Thread-safe. */
+    /** Sends queries to other members. Thread-safe. */
     @FunctionalInterface
     public interface Members {
-        /** @param address of the member's cluster port */
+        /** @param address the address of the member's cluster port */
         CompletableFuture<byte[]> ask(String address, Args question);
     }
 
@@ -43,9 +43,9 @@ public final class Readiness {
         this.members = members;
     }
 
-    /** One sentence that says what is missing; null: nothing. */
+    /** Returns the reason why the node is not ready, or null if it is ready. */
     @Nullable String unready() {
-        // One that is on other nodes from now on need not be here.
+        // Ignore replicas that are being moved to other nodes.
         List<GroupState> groups = node.groups().stream()
                 .filter(group -> group.spec().members().contains(node.nodeId())).toList();
         for (GroupState group : groups) {
@@ -83,7 +83,7 @@ public final class Readiness {
             }
             Map<Integer, Long> committed = answer.exceptionally(_ -> Map.of()).join();
             if (committed.isEmpty()) {
-                return "group " + group.id() + " is led at " + leader + ", which does not answer";
+                return "group " + group.id() + " is led by " + leader + ", which is not responding";
             }
             long behind = committed.getOrDefault(group.id(), 0L) - group.raft().appliedIndex();
             if (behind > BEHIND_MAX) {
@@ -93,14 +93,14 @@ public final class Readiness {
         return null;
     }
 
-    /** Cluster address of the node that leads the group; null: this one does, or that one cannot be asked. */
+    /** Returns the cluster address of the group's leader, or null if that is this node or cannot be queried. */
     private @Nullable String leaderElsewhere(GroupState group) {
         ClusterMap.Node leader = node.leaders().leader(group.id());
         return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0
                 ? null : leader.clusterAddress();
     }
 
-    /** What each group there has committed; fails, or is empty, if there is no such answer in time. */
+    /** Fetches the commit index of each group on a node. Fails or is empty without a valid reply in time. */
     private CompletableFuture<Map<Integer, Long>> committed(String address) {
         return members.ask(address, STATUS).thenApply(Readiness::committed)
                 .orTimeout(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
@@ -113,7 +113,7 @@ public final class Readiness {
         return committed;
     }
 
-    /** Why there may be no majority: names of members that nobody knows an address of. */
+    /** Lists the members whose host names do not resolve, as a possible reason for a missing quorum. */
     private String unknownMembers() {
         List<CompletableFuture<String>> searched = new ArrayList<>();
         node.map().nodes().stream().map(ClusterMap.Node::host).distinct().forEach(host -> {

@@ -9,16 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft in the words of Redis replication, for INFO, ROLE and WAIT. An offset is the sum of log indexes over the groups
- * that are led here (on a follower: that have a replica here), so differences of offsets are entries. Immutable.
+ * The Raft state in terms of Redis replication, for INFO, ROLE and WAIT. An offset is the sum of the log indexes of the
+ * groups that this node leads (on a pure follower: of all local replicas), so offsets differ by a number of entries.
+ * Immutable.
  *
- * @param master whether this node leads a group, or is alone
- * @param offset of this node
- * @param replicas on a master: the other members
- * @param leader on a replica: the node that leads the first group, null if nobody is known to
+ * @param master whether this node leads a group or is standalone
+ * @param offset the offset of this node
+ * @param replicas on a master, the other members
+ * @param leader on a replica, the leader of the metadata group; null if unknown
  */
 public record ReplicationStats(boolean master, long offset, List<Replica> replicas, ClusterMap.@Nullable Node leader) {
-    /** @param lag entries behind */
+    /** @param lag the number of entries that the replica is behind */
     public record Replica(ClusterMap.Node node, long offset, long lag, boolean alive) {}
 
     public static ReplicationStats of(NodeState state) {
@@ -59,12 +60,12 @@ public record ReplicationStats(boolean master, long offset, List<Replica> replic
         return new ReplicationStats(leads || alone, leads ? led : applied, replicas, first);
     }
 
-    /** Those that answer. */
+    /** Returns the replicas that respond. */
     public List<Replica> live() {
         return replicas.stream().filter(Replica::alive).toList();
     }
 
-    /** The port that people know a node by. */
+    /** Returns the port that identifies a node to users. */
     public static int shownPort(ClusterMap.Node node) {
         return node.port() != 0 ? node.port() : node.clusterPort();
     }

@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Looks at the counters now and then for INFO's instantaneous figures, and for the peak of the memory. A figure is the
- * mean since the older one of two looks, so of the last 1 to 2 s (Redis: 1.6 s): two looks and a clock say that as well
- * as a ring of many. Written by the thread that looks, read by all.
+ * Samples the counters periodically, for INFO's instantaneous rates and the memory peak. A rate is the mean since the
+ * older of two samples, so it covers the last 1 to 2 s (Redis: 1.6 s); two timestamped samples are as good as a ring of
+ * many. Written by the sampling thread, read by any.
  */
 public final class Sampler {
     private record Sample(long nanos, long commands, long inputBytes, long outputBytes) {}
@@ -30,7 +30,7 @@ public final class Sampler {
         this.looks = new Samples(start, start);
     }
 
-    /** To be called about each second. */
+    /** Call this about once per second. */
     public void sample(NodeSample now) {
         looks = new Samples(looks.newer, sample());
         peakBytes = Math.max(peakBytes, now.usedBytes());
@@ -45,7 +45,7 @@ public final class Sampler {
         Sample from = looks.older;
         Sample now = sample();
         long elapsed = Math.max(1, now.nanos - from.nanos);
-        // A reset makes a counter jump back; that is no rate.
+        // A reset decreases a counter; do not report a negative rate.
         long counted = Math.max(0, counter.applyAsLong(now) - counter.applyAsLong(from));
         return (long) (counted * 1e9 / elapsed);
     }
@@ -62,7 +62,7 @@ public final class Sampler {
         return perSecond(Sample::outputBytes);
     }
 
-    /** The most bytes that keys, values and tables took, as seen every second. */
+    /** Returns the peak size in bytes of keys, values and tables, sampled every second. */
     long peakBytes() {
         return peakBytes;
     }

@@ -4,10 +4,10 @@ import dev.balsa.node.replica.SavedState;
 import java.util.List;
 
 /**
- * Several snapshots as one: those of all groups here, or the dump. Immutable.
+ * The combined state of the snapshots of all local groups, or the state of the dump. Immutable.
  *
- * @param tookSeconds the longest of the last ones, -1 = none yet
- * @param runningSeconds since the first of those being written was begun, -1 = none is
+ * @param tookSeconds the longest duration among the most recent ones; -1 if there is none yet
+ * @param runningSeconds the time since the oldest running one started; -1 if none is running
  */
 record Saves(boolean allOk, boolean running, long tookSeconds, long runningSeconds) {
     static Saves of(List<SavedState.View> all, long nowMillis) {

@@ -12,18 +12,15 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The slowest commands of late. Asking whether one is slow costs one volatile read; the log itself is guarded by its
- * lock.
- */
+/** The recent slow commands, for SLOWLOG. The threshold check costs one volatile read; a lock guards the entries. */
 public final class SlowLog {
-    /** As Redis bounds them. */
+    /** The same limits as in Redis. */
     private static final int ARGUMENTS_MAX = 32;
 
     private static final int ARGUMENT_MAX_BYTES = 128;
     private static final int RIGHTS_WORDS = 4;
 
-    /** @param startSeconds since 1970 */
+    /** @param startSeconds the Unix time */
     public record Entry(long id, long startSeconds, long micros, List<byte[]> arguments, String address, String name) {}
 
     private final LongSupplier wallMillis;
@@ -44,7 +41,7 @@ public final class SlowLog {
         thresholdNanos = micros < 0 ? Long.MAX_VALUE : micros > Long.MAX_VALUE / 1000 ? Long.MAX_VALUE : micros * 1000;
     }
 
-    /** How many are kept; the oldest go first. */
+    /** Sets the maximum number of entries; the oldest are dropped first. */
     public void lengthMax(int max) {
         lengthMax = max;
         synchronized (entries) {
@@ -52,12 +49,12 @@ public final class SlowLog {
         }
     }
 
-    /** Whether a command that ran this long belongs here. */
+    /** Returns whether an execution time reaches the threshold. */
     public boolean isSlow(long nanos) {
         return nanos >= thresholdNanos && thresholdNanos != Long.MAX_VALUE;
     }
 
-    /** Notes a command that {@link #isSlow}; copies what it keeps. */
+    /** Records a command for which {@link #isSlow} is true. Copies the arguments. */
     public void record(long micros, Args args, long clientId) {
         NodeState.Client client = clients.apply(clientId);
         List<byte[]> arguments = bounded(args);
@@ -99,14 +96,14 @@ public final class SlowLog {
         }
     }
 
-    /** What a frontend sends ahead of a script for a user who may not everything: {@code BALSA AS user rights}. */
+    /** Returns the length of the {@code BALSA AS user rights} prefix on a restricted user's script, or 0. */
     private static int first(Args args) {
         boolean along = args.count() > RIGHTS_WORDS && (InternalCommand.AS_USER.is(args)
                 || InternalCommand.AS_USER_READ.is(args));
         return along ? RIGHTS_WORDS : 0;
     }
 
-    /** What is kept of a request's words: as many and as long as Redis keeps them, without secrets. */
+    /** Returns the arguments to record: truncated as in Redis, and with secrets redacted. */
     static List<byte[]> bounded(Args all) {
         Args args = first(all) == 0 ? all : RequestBytes.tail(all, first(all));
         int shown = args.count() > ARGUMENTS_MAX ? ARGUMENTS_MAX - 1 : args.count();

@@ -18,15 +18,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that took long from their arrival to their reply, and where the time went. Those that are slow together have
- * one cause as a rule: the first is kept, and tells how many there were. Asking whether one is slow costs a volatile
- * read and a subtraction; the rest is guarded by its lock.
+ * Records requests that were slow from arrival to reply, with the time of each step. Requests that are slow at the same
+ * time usually share a cause, so only the first is kept, with a count of the others. The threshold check costs a
+ * volatile read and a subtraction; a lock guards the rest.
  */
 public final class SlowRequests implements CommandObserver {
     private static final int KEPT_MAX = 128;
     private static final int NAMES_MAX = 16;
 
-    /** A request; when it was answered becomes known later. */
+    /** A slow request. Its reply time is filled in later. */
     static final class Entry {
         final long millis;
         final long arrivedNanos;
@@ -34,7 +34,7 @@ public final class SlowRequests implements CommandObserver {
         final long runNanos;
         final List<byte[]> arguments;
         final NodeState.@Nullable Client client;
-        /** How many others were slow at that time. */
+        /** The number of other requests that were slow at the same time. */
         long others;
         volatile long repliedNanos;
 
@@ -89,8 +89,8 @@ public final class SlowRequests implements CommandObserver {
     private volatile long thresholdNanos = Long.MAX_VALUE;
 
     /**
-     * @param log of commands that run long
-     * @param events what held the process up
+     * @param log the log of slow commands
+     * @param events the latency monitor
      * @param clients finds a connection's address and name
      */
     public SlowRequests(SlowLog log, LatencyEvents events, LongSupplier wallMillis,
@@ -100,22 +100,22 @@ public final class SlowRequests implements CommandObserver {
         this.clients = clients;
     }
 
-    /** @param millis requests that take as long are kept; 0 = none */
+    /** @param millis requests that take at least this long are kept; 0 = none */
     public void thresholdMillis(long millis) {
         thresholdNanos = millis == 0 ? Long.MAX_VALUE : millis * 1_000_000;
     }
 
-    /** Of every command. */
+    /** Returns the statistics of all commands. */
     public CommandStats stats() {
         return stats;
     }
 
-    /** Who else is told. */
+    /** Sets the exporter that also receives the slow requests. */
     public synchronized void spans(SpanExport export) {
         spans = export;
     }
 
-    /** Time for those who are told to go on. */
+    /** Flushes the pending spans, if there is an exporter. */
     public synchronized void notifyListeners() {
         if (spans != null) {
             spans.send();
@@ -160,7 +160,7 @@ public final class SlowRequests implements CommandObserver {
         }
     }
 
-    /** Of a transaction the names of its commands. */
+    /** Returns EXEC followed by the names of a transaction's commands. */
     private static List<byte[]> names(Args args) {
         List<byte[]> names = new ArrayList<>(List.of("EXEC".getBytes(StandardCharsets.US_ASCII)));
         Transaction queue = new Transaction();
@@ -173,7 +173,7 @@ public final class SlowRequests implements CommandObserver {
         return names;
     }
 
-    /** Writes the newest, newest first. */
+    /** Writes up to {@code count} entries, newest first. */
     public synchronized void write(RespWriter reply, long count) {
         List<Entry> newest = entries.stream().limit(Math.max(0, count)).toList();
         reply.array(newest.size());

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a collector of OpenTelemetry of slow requests: a span for each, and in it one for each of its steps, as JSON by
- * HTTP. Never their arguments. In batches; what a slow collector does not take in time is dropped. Thread-safe.
+ * Exports slow requests to an OpenTelemetry collector as JSON over HTTP: one span per request, with a child span per
+ * step. Arguments are never exported. Spans are sent in batches, and dropped if the collector cannot keep up.
+ * Thread-safe.
  */
 public final class SpanExport {
     private static final Logger LOG = LoggerFactory.getLogger(SpanExport.class);
@@ -34,7 +35,7 @@ public final class SpanExport {
     private final AtomicBoolean sending = new AtomicBoolean();
     private volatile boolean failed;
 
-    /** @param address of the collector, with or without a path */
+    /** @param address the collector's URL, with or without a path */
     public SpanExport(String address, String nodeId) {
         URI given = URI.create(address);
         this.endpoint = given.getPath().length() > 1 ? given : given.resolve(PATH);
@@ -45,7 +46,7 @@ public final class SpanExport {
         var _ = waiting.offer(entry);
     }
 
-    /** Sends what waits, if the batch before has been taken. To be called about each second; returns at once. */
+    /** Sends the pending spans unless a batch is still in flight. Call it about once per second; it does not block. */
     void send() {
         if (!waiting.isEmpty() && sending.compareAndSet(false, true)) {
             List<SlowRequests.Entry> batch = new ArrayList<>();
@@ -73,13 +74,13 @@ public final class SpanExport {
                 out.write(body.getBytes(StandardCharsets.UTF_8));
             }
             int status = connection.getResponseCode();
-            problem = status / 100 == 2 ? "" : "it answers " + status;
+            problem = status / 100 == 2 ? "" : "HTTP status " + status;
             connection.disconnect();
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
         }
         if (!problem.isEmpty() && !failed) {
-            LOG.warn("traces cannot be sent to {}: {}", endpoint, problem);
+            LOG.warn("cannot send traces to {}: {}", endpoint, problem);
         }
         failed = !problem.isEmpty();
     }
@@ -114,7 +115,7 @@ public final class SpanExport {
         var _ = step(spans, trace, request, "reply", at, from + entry.nanos() - at);
     }
 
-    /** Returns when it ended. */
+    /** Adds the span of a step, and returns its end time. */
     private static long step(List<Object> spans, String trace, String parent, String name, long from, long nanos) {
         if (nanos > 0) {
             span(spans, trace, id(8), parent, name, 1, from, nanos, List.of());
@@ -122,7 +123,7 @@ public final class SpanExport {
         return from + Math.max(0, nanos);
     }
 
-    /** @param kind 1 = within the process, 2 = of a server */
+    /** @param kind the OTLP span kind: 1 = internal, 2 = server */
     private static void span(List<Object> spans, String trace, String id, String parent, String name, int kind,
             long from, long nanos, List<Object> attributes) {
         spans.add(Json.object("traceId", trace, "spanId", id, "parentSpanId", parent, "name", name, "kind", kind,
@@ -137,7 +138,7 @@ public final class SpanExport {
     private static String id(int bytes) {
         byte[] random = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(random);
-        random[0] |= 1; // All zeros would be none.
+        random[0] |= 1; // An all-zero id is invalid.
         return HexFormat.of().formatHex(random);
     }
 }

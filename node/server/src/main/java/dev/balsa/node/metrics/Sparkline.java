@@ -10,12 +10,12 @@ public final class Sparkline {
     /** A third, two thirds and all of a character's height. */
     private static final String HEIGHTS = "_o#";
 
-    /** A bar with what is written, downwards, under it. */
+    /** A bar and its label, which is written vertically below it. */
     public record Bar(long value, String label) {}
 
     private Sparkline() {}
 
-    /** The chart, a line feed behind each line; what has no room on one line of bars goes on below. */
+    /** Renders the chart, with a line feed after each line. Bars that do not fit continue in another chart below. */
     public static String of(List<Bar> bars) {
         long min = bars.stream().mapToLong(Bar::value).min().orElse(0);
         long max = bars.stream().mapToLong(Bar::value).max().orElse(0);

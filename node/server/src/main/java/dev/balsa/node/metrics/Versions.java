@@ -8,7 +8,7 @@ import java.util.Properties;
 
 /** The versions that this process reports. */
 public final class Versions {
-    /** The Redis whose commands and replies are served: clients choose their features by it. */
+    /** The Redis version whose commands and replies are served. Clients select features by it. */
     public static final String REDIS = "7.2.6";
 
     /**

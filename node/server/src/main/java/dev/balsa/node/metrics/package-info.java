@@ -1,4 +1,4 @@
-/** What a node measures and reports: the metric tables, INFO, readiness, and the slow request log. */
+/** A node's measurements and reports: the metric tables, INFO, readiness, and the slow request log. */
 @NullMarked
 package dev.balsa.node.metrics;
 

@@ -13,30 +13,31 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster balance}: whether leaders and replicas spread by themselves. */
+/** {@code balsa cluster balance}: controls the automatic balancing of leaders and replicas. */
 @Command(
         name = "balance",
         sortOptions = false,
-        description = "Has leaders and replicas spread over the nodes by themselves (on, as at first), or stay where"
-                + " they are (off). 'now' has leaders go where they belong at once.",
+        description = "Enable (the default) or disable the automatic balancing of leaders and replicas, or rebalance"
+                + " leaders immediately.",
         footer = {
             "",
-            "While it is off no dead node is replaced either. What 'drain' and 'lead' wish is done in any case.",
-            "'balsa status' says what comes next, or why nothing does.",
+            "While balancing is off, dead nodes are not replaced either. 'drain' and 'lead' still take effect.",
+            "'balsa status' shows the next balancing step, or the reason why there is none.",
             "",
             "Examples:",
             "  balsa cluster balance off --addr db1:6379",
             "  balsa cluster balance now"
         })
 final class BalanceCommand extends Subcommand implements Callable<Integer> {
-    /** As people write them. */
+    /** In lower case, as typed on the command line. */
     private enum Mode { on, off, now }
 
-    @Parameters(paramLabel = "on|off|now", description = "What it is to do.")
+    @Parameters(paramLabel = "on|off|now",
+            description = "on enables balancing, off disables it, and now rebalances leaders without the usual delay.")
     @SuppressWarnings("NullAway.Init")
     private Mode mode;
 
-    @Option(names = "--dry-run", description = "Only says what comes next.")
+    @Option(names = "--dry-run", description = "Show the next balancing step without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -52,10 +53,10 @@ final class BalanceCommand extends Subcommand implements Callable<Integer> {
                 case off -> PlacementPolicy.Balance.OFF;
                 case now -> PlacementPolicy.Balance.NOW;
             });
-            say(!news ? "nothing to do: so it is" : switch (mode) {
-                case on -> "leaders and replicas spread by themselves; 'balsa cluster balance off' ends that";
-                case off -> "leaders and replicas stay where they are; 'balsa cluster balance on' ends that";
-                case now -> "leaders go where they belong";
+            say(!news ? "nothing to do: this mode is already set" : switch (mode) {
+                case on -> "automatic balancing is on; 'balsa cluster balance off' disables it";
+                case off -> "automatic balancing is off; 'balsa cluster balance on' enables it";
+                case now -> "rebalancing leaders";
             });
         }
         say("balance: " + Balance.next(cluster.again(access, List.of())));

@@ -19,41 +19,43 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster}: for those who look after one. */
+/** {@code balsa cluster}: cluster administration. */
 @Command(
         name = "cluster",
-        description = "For those who look after a cluster.",
+        description = "Administer a running cluster: nodes, leaders, replicas, groups, slots and upgrades.",
         subcommands = {OkToStopCommand.class, DrainCommand.class, LeadCommand.class, RemoveNodeCommand.class,
                 ReplaceCommand.class, ReplicasCommand.class, BalanceCommand.class, GroupsCommand.class,
                 FinalizeUpgradeCommand.class})
 public final class ClusterCommand extends Subcommand implements Runnable {
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about it? For example: balsa cluster ok-to-stop 2");
+        throw new ParameterException(spec.commandLine(), "missing subcommand. For example: balsa cluster ok-to-stop 2");
     }
 
     @Command(
             name = "move",
             sortOptions = false,
             mixinStandardHelpOptions = false,
-            description = "Moves slots to another group while clients work: step by step, each with a pause of"
-                    + " milliseconds for the clients of its slots.",
+            description = "Move slots to another group online. Slots move in batches, and each batch pauses the"
+                    + " clients of its slots for a few milliseconds.",
             footer = {
                 "",
-                "It goes on by itself, whoever leads the groups. 'balsa cluster cancel' ends it; the same command with",
-                "the former group brings the slots back.",
+                "The migration continues in the background, also across leader changes. 'balsa cluster cancel'",
+                "stops it. To undo it, move the slots back to their original group.",
                 "",
                 "Examples:",
                 "  balsa cluster move 0-1000 --to 2 --wait 600",
                 "  balsa cluster move 42,100-200 --to 0 --dry-run --addr db1:6379"
             })
     int move(
-            @Parameters(paramLabel = "SLOTS", description = "Like 0-100,200.") String slots,
+            @Parameters(paramLabel = "SLOTS",
+                    description = "Slots and slot ranges to move, for example 0-100,200.") String slots,
             @Option(names = "--to", required = true, paramLabel = "GROUP",
-                    description = "Its number in 'balsa status'.") int target,
+                    description = "Id of the target group, as shown by 'balsa status'.") int target,
             @Option(names = "--wait", paramLabel = "SECONDS",
-                    description = "Waits at most so long until they have moved.") int timeout,
-            @Option(names = "--dry-run", description = "Only says what would move.") boolean dryRun,
+                    description = "Wait up to this many seconds until the slots have moved.") int timeout,
+            @Option(names = "--dry-run",
+                    description = "Show which slots would move, without changing anything.") boolean dryRun,
             @Mixin AnyNode cluster)
             throws IOException, InterruptedException {
         BitSet desired = parse(slots);
@@ -61,15 +63,16 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         if (dryRun) {
             List<String> plan = orders.plan(desired, target);
-            (plan.isEmpty() ? List.of("nothing: group " + target + " has them") : plan).forEach(out::println);
+            (plan.isEmpty() ? List.of("nothing to do: group " + target + " already owns these slots")
+                    : plan).forEach(out::println);
             out.flush();
             return 0;
         }
         ConnectOptions access = cluster.access();
         new GroupCount(() -> cluster.report(access), access).requireCalm();
         int count = orders.give(desired, target);
-        out.println(count == 0 ? "nothing to do: group " + target + " has them"
-                : count + " slots are on their way to group " + target + "; 'balsa cluster cancel' ends that");
+        out.println(count == 0 ? "nothing to do: group " + target + " already owns these slots"
+                : count + " slots are moving to group " + target + "; 'balsa cluster cancel' stops the migration");
         out.flush();
         if (count > 0 && timeout > 0) {
             awaitMoved(orders, timeout, out);
@@ -77,12 +80,15 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         return 0;
     }
 
-    @Command(name = "cancel", description = "Ends all moves of slots, and a change of the number of"
-            + " groups; what has moved stays where it is.")
+    @Command(name = "cancel",
+            description = "Cancel all slot migrations and any change of the number of groups. Slots that have already"
+                    + " moved stay in their new group.")
     int cancel(
             @Option(names = "--wait", paramLabel = "SECONDS",
-                    description = "Waits at most so long until steps that are under way have ended.") int timeout,
-            @Option(names = "--dry-run", description = "Only says what would end.") boolean dryRun,
+                    description = "Wait up to this many seconds until the batches in progress have"
+                            + " finished.") int timeout,
+            @Option(names = "--dry-run",
+                    description = "Show what would be canceled, without changing anything.") boolean dryRun,
             @Mixin AnyNode cluster)
             throws IOException, InterruptedException {
         ConnectOptions access = cluster.access();
@@ -90,12 +96,12 @@ public final class ClusterCommand extends Subcommand implements Runnable {
         SlotRequests orders = slotRequests(cluster);
         if (dryRun) {
             List<String> plan = Stream.concat(groups.underWay().stream(), orders.underWay().stream()).toList();
-            (plan.isEmpty() ? List.of("nothing: no slots are moving") : plan).forEach(this::say);
+            (plan.isEmpty() ? List.of("nothing to do: no slots are moving") : plan).forEach(this::say);
             return 0;
         }
         groups.cancel();
         orders.cancel();
-        say("no more slots will move; the command that ordered them has them go on");
+        say("no more slots will move; repeat the original command to resume");
         if (timeout > 0) {
             awaitMoved(orders, timeout, spec.commandLine().getOut());
         }
@@ -119,11 +125,11 @@ public final class ClusterCommand extends Subcommand implements Runnable {
             throws IOException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         boolean moved = orders.await(until, left -> {
-            out.println(left == 0 ? "all have arrived; clients are told" : left + " slots are left");
+            out.println(left == 0 ? "all slots have moved; updating the cluster map" : left + " slots remaining");
             out.flush();
         });
         if (!moved) {
-            throw new UserError("after " + timeout + " s it is still under way; it goes on by itself");
+            throw new UserError("timeout after " + timeout + " s; the migration continues in the background");
         }
     }
 }

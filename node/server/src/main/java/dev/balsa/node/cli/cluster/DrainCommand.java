@@ -16,31 +16,34 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster drain}: a node that is to have little to do. */
+/** {@code balsa cluster drain}: moves all leadership away from a node. */
 @Command(
         name = "drain",
         sortOptions = false,
-        description = "Has a node lead nothing from now on. It keeps its data, and takes part in every group.",
+        description = "Transfer all leadership away from a node, and keep it from leading. The node keeps its data and"
+                + " remains a member of its groups.",
         footer = {
             "",
-            "It holds until '--undo', also when nodes are restarted. To take a node out: balsa cluster remove.",
+            "The setting persists across restarts until '--undo'. To remove a node, use 'balsa cluster remove'.",
             "",
             "Examples:",
-            "  balsa cluster drain 2 --wait 60                     as 'balsa status' numbers the nodes",
+            "  balsa cluster drain 2 --wait 60                     the node's number in 'balsa status'",
             "  balsa cluster drain db2 --undo --addr db1:6379"
         })
 final class DrainCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NODE", description = "Its number in 'balsa status', its host, host:port, or id.")
+    @Parameters(paramLabel = "NODE",
+            description = "Node to drain: its number in 'balsa status', its host, host:port or id.")
     @SuppressWarnings("NullAway.Init")
     private String name;
 
-    @Option(names = "--undo", description = "It may lead again.")
+    @Option(names = "--undo", description = "Allow the node to lead groups again.")
     private boolean undo;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until it leads nothing.")
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Wait up to this many seconds until the node leads no group.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says what would happen.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -59,23 +62,24 @@ final class DrainCommand extends Subcommand implements Callable<Integer> {
         if (undo) {
             say(!news ? "nothing to do: " + who + " is not drained"
                     : who + (dryRun ? " would" : " may") + " lead again; 'balsa cluster drain " + name
-                            + "' takes that back");
+                            + "' drains it");
             return 0;
         }
         List<Integer> led = leading.ledBy(node);
         if (dryRun) {
-            say(!news ? "nothing to do: " + who + " is drained"
-                    : who + " would lead nothing any more; now it leads " + (led.isEmpty() ? "nothing" : groups(led)));
+            say(!news ? "nothing to do: " + who + " is already drained"
+                    : who + " would be drained; it currently leads " + (led.isEmpty() ? "no group" : groups(led)));
             return 0;
         }
-        say(who + (news ? " is to lead nothing from now on" : " is drained already") + "; 'balsa cluster drain " + name
-                + " --undo' ends that");
+        say(who + (news ? " is being drained" : " is already drained") + "; 'balsa cluster drain " + name
+                + " --undo' reverts this");
         if (timeout > 0) {
             if (!leading.await(node, List::isEmpty, until)) {
-                throw new UserError("after " + timeout + " s it still leads " + groups(leading.ledBy(node))
-                        + ": nobody else is up to date. It goes on by itself");
+                throw new UserError(
+                        "timeout after " + timeout + " s: the node still leads " + groups(leading.ledBy(node))
+                        + " because no other member is up to date. Draining continues in the background");
             }
-            say("it leads nothing");
+            say("the node leads no group");
         }
         return 0;
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "finalize-upgrade",
         aliases = "level",
         sortOptions = false,
-        description = "Finalizes a rolling upgrade by raising the cluster version. Until then, nodes can be rolled back"
+        description = "Finalize a rolling upgrade by raising the cluster version. Until then, nodes can be rolled back"
                 + " and new features are disabled.",
         footer = {
             "",

@@ -14,29 +14,32 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster groups}: more groups use more of the machines, fewer cost less. */
+/**
+ * {@code balsa cluster groups}: changes the number of groups. More groups use more machines; fewer have less overhead.
+ */
 @Command(
         name = "groups",
         sortOptions = false,
-        description = "Changes how many groups share the slots, while clients work. New ones are founded"
-                + " and get their share of the slots; those that are too many give theirs away and end.",
+        description = "Change the number of groups online. New groups are bootstrapped and receive their share of the"
+                + " slots; surplus groups hand off their slots and are removed.",
         footer = {
             "",
-            "It goes on by itself, whoever leads. 'balsa cluster cancel' ends it, and the same command with the former",
-            "number brings everything back. Commands with keys of several groups are slower than others.",
+            "Resharding continues in the background, also across leader changes. 'balsa cluster cancel' stops it.",
+            "To undo it, run this command with the previous number. Cross-group commands are slower than others.",
             "",
             "Examples:",
             "  balsa cluster groups 3 --dry-run",
             "  balsa cluster groups 3 --wait 600 --addr db1:6379"
         })
 final class GroupsCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "N", description = "How many there are to be.")
+    @Parameters(paramLabel = "N", description = "Desired number of groups, from 1 to 1024.")
     private int count;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until there are.")
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Wait up to this many seconds until resharding has finished.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says what would be done.")
+    @Option(names = "--dry-run", description = "Show the resharding plan, without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -54,15 +57,15 @@ final class GroupsCommand extends Subcommand implements Callable<Integer> {
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         if (!groups.setDesired(count)) {
-            say("nothing to do: there are so many, with as many slots each");
+            say("nothing to do: the cluster already has that many groups, and the slots are spread evenly");
             return 0;
         }
-        say("the cluster is on its way; 'balsa cluster cancel' ends that");
+        say("resharding has started; 'balsa cluster cancel' stops it");
         if (timeout > 0) {
             if (!groups.await(count, until, this::say)) {
-                throw new UserError("after " + timeout + " s it is still under way; it goes on by itself");
+                throw new UserError("timeout after " + timeout + " s; resharding continues in the background");
             }
-            say("done; clients are told");
+            say("done; the cluster map is updated");
         }
         return 0;
     }

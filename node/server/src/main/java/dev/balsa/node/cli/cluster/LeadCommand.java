@@ -17,34 +17,36 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster lead}: one node in particular is to lead a group. */
+/** {@code balsa cluster lead}: sets the preferred leader of a group. */
 @Command(
         name = "lead",
         sortOptions = false,
-        description = "Has a node lead a group whenever it is there and up to date.",
+        description = "Set the preferred leader of a group. The node leads the group whenever it is up and has caught"
+                + " up.",
         footer = {
             "",
-            "It holds until '--undo': then the cluster chooses again.",
+            "The setting persists until '--undo'. The cluster then chooses the leader again.",
             "",
             "Examples:",
             "  balsa cluster lead 0 db2 --wait 60",
             "  balsa cluster lead 0 --undo --addr db1:6379"
         })
 final class LeadCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "GROUP", description = "Its number in 'balsa status'.")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Id of the group, as shown by 'balsa status'.")
     private int group;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NODE",
-            description = "Its number in 'balsa status', its host, host:port, or id.")
+            description = "Preferred leader: its number in 'balsa status', its host, host:port or id.")
     private @Nullable String name;
 
-    @Option(names = "--undo", description = "The cluster chooses who leads it.")
+    @Option(names = "--undo", description = "Clear the preference, so that the cluster chooses the group's leader.")
     private boolean undo;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until the node leads it.")
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Wait up to this many seconds until the node leads the group.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says what would happen.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -54,13 +56,13 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (undo == (name != null)) {
-            throw new UserError("say either who is to lead it, or --undo: balsa cluster lead GROUP NODE");
+            throw new UserError("specify either a node or --undo: balsa cluster lead GROUP NODE");
         }
         ConnectOptions access = cluster.access();
         LeaderPreference leading = new LeaderPreference(() -> cluster.again(access, List.of()), access);
         if (name == null) {
-            say(!leading.leadByChoice(group, dryRun) ? "nothing to do: the cluster chooses who leads group " + group
-                    : "the cluster " + (dryRun ? "would choose" : "chooses") + " again who leads group " + group);
+            say(!leading.leadByChoice(group, dryRun) ? "nothing to do: no preferred leader is set for group " + group
+                    : "the cluster " + (dryRun ? "would choose" : "chooses") + " the leader of group " + group);
             return 0;
         }
         ClusterReport report = cluster.again(access, List.of());
@@ -71,17 +73,18 @@ final class LeadCommand extends Subcommand implements Callable<Integer> {
         boolean leads = leading.ledBy(node).contains(group);
         if (dryRun) {
             say(!news && leads ? "nothing to do: " + who + " leads group " + group
-                    : who + " would lead group " + group + (leads ? ", as it does, whenever it is there" : ""));
+                    : who + " would lead group " + group
+                            + (leads ? " whenever it is up; it is the current leader" : ""));
             return 0;
         }
-        say(who + " is " + (news ? "" : "already ") + "to lead group " + group + "; 'balsa cluster lead " + group
-                + " --undo' ends that");
+        say(who + " is " + (news ? "" : "already ") + "the preferred leader of group " + group
+                + "; 'balsa cluster lead " + group + " --undo' reverts this");
         if (timeout > 0) {
             if (!leading.await(node, led -> led.contains(group), until)) {
-                throw new UserError("after " + timeout + " s it does not lead yet: it is down or not up to date. The"
-                        + " group goes on trying by itself");
+                throw new UserError("timeout after " + timeout + " s: the node is down or not up to date. The"
+                        + " leadership transfer is retried in the background");
             }
-            say("it leads group " + group);
+            say("the node leads group " + group);
         }
         return 0;
     }

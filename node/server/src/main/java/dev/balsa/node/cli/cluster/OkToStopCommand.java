@@ -12,24 +12,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster ok-to-stop}: whether a node can be stopped now without an outage. */
+/** {@code balsa cluster ok-to-stop}: checks whether a node can be stopped without an outage. */
 @Command(
         name = "ok-to-stop",
         aliases = "may-stop",
         sortOptions = false,
-        description = "Says whether a node may be stopped now: every group must keep a majority that is up to date. "
-                + "Who hears yes has a minute for it, in which no other node may, unless this one is back before.",
+        description = "Check whether a node can be stopped now: every group must keep an up-to-date quorum. On success"
+                + " the node holds a 60-second restart lease; no other node gets one until it expires or the node is"
+                + " back and up to date.",
         footer = {
             "",
-            "Exit status: 0 and 'yes', or 1 and 'no: ' with the reason.",
+            "Prints 'yes' and exits with status 0, or prints 'no: ' and the reason and exits with status 1.",
             "",
             "Examples:",
-            "  balsa cluster ok-to-stop 2                            as 'balsa status' numbers the nodes",
+            "  balsa cluster ok-to-stop 2                            the node's number in 'balsa status'",
             "  balsa cluster ok-to-stop balsa-1.balsa --addr balsa:6379",
             "  balsa cluster ok-to-stop db2 --wait 300 && systemctl restart balsa"
         })
 final class OkToStopCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "NODE", description = "Its number in 'balsa status', its host, host:port, or id.")
+    @Parameters(paramLabel = "NODE",
+            description = "Node to check: its number in 'balsa status', its host, host:port or id.")
     @SuppressWarnings("NullAway.Init")
     private String node;
 
@@ -37,7 +39,8 @@ final class OkToStopCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private AnyNode cluster;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Asks again for so long while the answer is no.")
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Retry for up to this many seconds while the answer is no.")
     private int timeout;
 
     @Override

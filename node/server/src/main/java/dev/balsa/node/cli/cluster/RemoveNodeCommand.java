@@ -28,25 +28,27 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster remove}: a node that is dead, or no longer wanted. */
+/** {@code balsa cluster remove}: removes a running or dead node. */
 @Command(
         name = "remove",
         sortOptions = false,
-        description = "Takes a node out of the cluster, dead or alive. Who lives hands over what it leads, serves until"
-                + " the others go on without it, and stops.",
+        description = "Remove a running or dead node from the cluster. A running node transfers its leadership, serves"
+                + " until it has left all groups, and then stops.",
         footer = {
             "",
-            "To replace a node, start the new one first: balsa node --join HOST:PORT. The old one is then removed when",
-            "the new one has all data. Exit status: 0, or 1 with the reason; then nothing has changed.",
+            "To replace a node, first start the new one with 'balsa node --join HOST:PORT', and remove the old one",
+            "when the new one has all data. If the removal is refused, the command prints the reason, changes",
+            "nothing and exits with a nonzero status.",
             "",
             "Examples:",
-            "  balsa cluster remove 3                              as 'balsa status' numbers the nodes",
+            "  balsa cluster remove 3                              the node's number in 'balsa status'",
             "  balsa cluster remove db3 --wait 600 --addr db1:6379"
         })
 final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
     private static final int LOOK_MILLIS = 500;
 
-    @Parameters(paramLabel = "NODE", description = "Its number in 'balsa status', its host, host:port, or id.")
+    @Parameters(paramLabel = "NODE",
+            description = "Node to remove: its number in 'balsa status', its host, host:port or id.")
     @SuppressWarnings("NullAway.Init")
     private String name;
 
@@ -55,10 +57,10 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
     private AnyNode cluster;
 
     @Option(names = "--wait", paramLabel = "SECONDS",
-            description = "Waits at most so long until it can be removed, and all groups go on without it.")
+            description = "Wait up to this many seconds until the node can be removed safely and has left all groups.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says whether it could be done.")
+    @Option(names = "--dry-run", description = "Check whether the node can be removed, without changing anything.")
     private boolean dryRun;
 
     @Override
@@ -81,7 +83,7 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         PlacementPolicy.Spread spread = ReplicaCount.desired(report);
         Map<String, String> zones = ReplicaCount.zones(report);
         if (dryRun) {
-            out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would be left");
+            out.println(what + " can be removed; " + (report.map().nodes().size() - 1) + " would remain");
             out.println(Copying.estimate(
                     Copying.ofReplicas(report, Placement.left(report.map(), node.id(), spread, zones).groups())));
             out.flush();
@@ -89,8 +91,8 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
         }
         ClusterMap map = new MetadataClient(() -> cluster.report(access), access)
                 .apply(new MapChange.RemoveNode(node.id(), spread, zones));
-        out.println(what + " is removed from the map, which has " + map.nodes().size() + " nodes now. To take it back,"
-                + " start it with an empty directory and 'join'");
+        out.println(what + " was removed from the map, which now has " + map.nodes().size()
+                + " nodes. To add it again, start it with an empty directory and 'join'");
         out.flush();
         if (timeout > 0) {
             awaitGone(() -> cluster.again(access, List.of()), node, until, timeout, this::say);
@@ -100,17 +102,17 @@ final class RemoveNodeCommand extends Subcommand implements Callable<Integer> {
 
     private static @Nullable String objection(ClusterReport report, ClusterMap.Node node) {
         if (report.map().nodes().size() == 1) {
-            throw new UserError("it is the only node: stop it instead");
+            throw new UserError("cannot remove the only node: stop it instead");
         }
         return ReplicaHealth.objection(report, node);
     }
 
-    /** Waits until all groups go on without it. */
+    /** Waits until the node has left the Raft membership of every group. */
     static void awaitGone(Supplier<ClusterReport> reports, ClusterMap.Node node, long until, int timeout,
             Consumer<String> progress) throws InterruptedException {
         if (!Polling.forGroups(until, () -> reports.get().counting(node), progress)) {
-            throw new UserError("after " + timeout + " s some group still counts it; they go on by themselves, see"
-                    + " 'balsa status'");
+            throw new UserError("timeout after " + timeout + " s: the node is still a member of some group. The"
+                    + " removal continues in the background; see 'balsa status'");
         }
     }
 }

@@ -21,38 +21,39 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster replace}: another machine for a node, dead or alive. */
+/** {@code balsa cluster replace}: replaces a running or dead node with another. */
 @Command(
         name = "replace",
         sortOptions = false,
-        description = "Puts a node in the place of another one, dead or alive. The old one leaves when the new one has"
-                + " all data, and then stops.",
+        description = "Replace a running or dead node with another. The old node leaves the cluster and stops when the"
+                + " new one has all data.",
         footer = {
             "",
-            "The new one is started with 'balsa node --join HOST:PORT', before this or while it waits. To take the old",
-            "one back, start it with an empty directory and 'join', and replace again.",
+            "Start the new node with 'balsa node --join HOST:PORT', before this command or while it waits. To undo",
+            "the replacement, start the old node with an empty directory and 'join', and replace again.",
             "",
             "Examples:",
             "  balsa cluster replace db3 db4 --wait 600 --addr db1:6379",
-            "  balsa cluster replace 3 4 --dry-run                 as 'balsa status' numbers the nodes"
+            "  balsa cluster replace 3 4 --dry-run                 the nodes' numbers in 'balsa status'"
         })
 final class ReplaceCommand extends Subcommand implements Callable<Integer> {
     private static final int LOOK_MILLIS = 500;
 
     @Parameters(index = "0", paramLabel = "OLD",
-            description = "Its number in 'balsa status', its host, host:port, or id.")
+            description = "Node to replace: its number in 'balsa status', its host, host:port or id.")
     @SuppressWarnings("NullAway.Init")
     private String old;
 
-    @Parameters(index = "1", paramLabel = "NEW", description = "The same of who takes its place.")
+    @Parameters(index = "1", paramLabel = "NEW",
+            description = "Replacement node: its number in 'balsa status', its host, host:port or id.")
     @SuppressWarnings("NullAway.Init")
     private String successor;
 
     @Option(names = "--wait", paramLabel = "SECONDS",
-            description = "Waits at most so long until the new one has joined, and the old one has left.")
+            description = "Wait up to this many seconds until the new node has joined and the old one has left.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says what would happen.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -67,59 +68,59 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         ClusterMap.Node leaving = report.node(old);
         Optional<ClusterMap.Node> coming = coming(report);
         if (coming.isEmpty() && !dryRun && timeout > 0) {
-            say(successor + " is not there yet: start it with 'balsa node --join " + join(report, leaving) + "'");
+            say(successor + " has not joined yet: start it with 'balsa node --join " + join(report, leaving) + "'");
         }
         while (coming.isEmpty() && !dryRun && System.nanoTime() - until < 0) {
             Thread.sleep(LOOK_MILLIS);
             report = cluster.again(access, List.of());
             coming = coming(report);
         }
-        ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or does not"
-                + " answer. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
-                + "', and say this again; nothing has changed"));
+        ClusterMap.Node next = coming.orElseThrow(() -> new UserError(successor + " is not in the cluster, or is not"
+                + " responding. Start it with 'balsa node --join " + join(cluster.again(access, List.of()), leaving)
+                + "', and repeat this command; nothing has changed"));
         String names = report.map().name(leaving.id()) + " (" + leaving.clusterAddress() + ") ";
         String place = report.map().name(next.id()) + " (" + next.clusterAddress() + ")";
         if (next.equals(leaving)) {
             throw new UserError(old + " and " + successor + " are the same node");
         }
-        // One that has just died may have led groups.
+        // Wait for elections: a node that has just died may have been a leader.
         boolean _ = Polling.until(until,
                 () -> cluster.again(access, List.of()).leads().stream().allMatch(lead -> lead.leader() != null));
         requireCopies(cluster.again(access, List.of()), leaving);
         if (dryRun) {
             say(names + "would leave when " + place + " has all data; " + (report.map().nodes().size() - 1)
-                    + " nodes would be left");
+                    + " nodes would remain");
             say(Copying.estimate(
                     Copying.ofReplicas(report, Placement.replaced(report.map(), leaving.id(), next.id()).groups())));
             return 0;
         }
         var _ = new MetadataClient(() -> cluster.again(access, List.of()), access)
                 .apply(new MapChange.ReplaceNode(leaving.id(), next.id()));
-        say(names + "leaves when " + place + " has all data. To take it back, start it with an empty directory and"
+        say(names + "leaves when " + place + " has all data. To add it again, start it with an empty directory and"
                 + " 'join'");
         if (timeout > 0) {
             RemoveNodeCommand.awaitGone(() -> cluster.again(access, List.of()), leaving, until, timeout, this::say);
-            say("it has left");
+            say("the old node has left");
         }
         return 0;
     }
 
-    /** A node that was taken out does not start again: whatever it has must be elsewhere, too. */
+    /** A removed node cannot restart, so all its data must also exist on other nodes. */
     private static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
         for (ClusterReport.Lead lead : report.leads()) {
             String name = report.map().name(leaving.id());
             if (lead.group().members().equals(List.of(leaving.id()))) {
-                throw new UserError(name + " holds the only copy of group " + lead.group().id() + ". First: balsa"
-                        + " cluster replicas 3 --wait 600");
+                throw new UserError(name + " holds the only copy of group " + lead.group().id()
+                        + ". First run: balsa cluster replicas 3 --wait 600");
             }
             if (lead.leader() == null && lead.group().members().contains(leaving.id())) {
                 throw new UserError(name + " may hold the last up-to-date copy of group " + lead.group().id()
-                        + ", which nobody leads: start it, or enough of the other members");
+                        + ", which has no leader: start this node, or a quorum of the other members");
             }
         }
     }
 
-    /** Who is to come, once it is there and answers. */
+    /** Returns the new node if it has joined and responds. */
     private Optional<ClusterMap.Node> coming(ClusterReport report) {
         try {
             ClusterMap.Node node = report.node(successor);
@@ -131,7 +132,7 @@ final class ReplaceCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** Somebody who stays. */
+    /** Returns the address of a node that remains in the cluster. */
     private static String join(ClusterReport report, ClusterMap.Node leaving) {
         return report.map().nodes().stream().filter(node -> !node.equals(leaving)).findFirst().orElse(leaving)
                 .clusterAddress();

@@ -16,33 +16,37 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa cluster replicas}: with more nodes than replicas each has less to do. */
+/**
+ * {@code balsa cluster replicas}: sets the replication factor. Fewer replicas than nodes reduce the load on each node.
+ */
 @Command(
         name = "replicas",
         sortOptions = false,
-        description = "Says how many nodes have a replica of each group, while clients work. They are chosen evenly,"
-                + " and in different zones.",
+        description = "Set the number of replicas of each group online. Replicas are spread evenly over the nodes, and"
+                + " across zones.",
         footer = {
             "",
-            "Group 0 stays on all nodes. What needs all keys on one node (backups, feeds, SAVE, a redis-server that",
-            "follows) needs one with every group: --full-replica. 'balsa cluster replicas all' ends it.",
+            "Group 0 stays on all nodes. Backups, change feeds, SAVE and Redis replicas need a node that has every",
+            "group: see --full-replica. 'balsa cluster replicas all' puts every group on every node again.",
             "",
             "Examples:",
             "  balsa cluster replicas 3 --dry-run",
             "  balsa cluster replicas 3 --full-replica db5 --wait 600 --addr db1:6379"
         })
 final class ReplicasCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(paramLabel = "N", description = "1, 3, 5 …, or 'all'.")
+    @Parameters(paramLabel = "N", description = "Number of replicas per group: 1, 3, 5 …, or 'all'.")
     @SuppressWarnings("NullAway.Init")
     private String count;
 
-    @Option(names = {"--full-replica", "--whole"}, paramLabel = "NODE", description = "Has every group whatever the number.")
+    @Option(names = {"--full-replica", "--whole"}, paramLabel = "NODE",
+            description = "Node that keeps a replica of every group, regardless of the number of replicas.")
     private @Nullable String whole;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Waits at most so long until it is so.")
+    @Option(names = "--wait", paramLabel = "SECONDS",
+            description = "Wait up to this many seconds until all replicas are in place.")
     private int timeout;
 
-    @Option(names = "--dry-run", description = "Only says what would move.")
+    @Option(names = "--dry-run", description = "Show which replicas would move, without changing anything.")
     private boolean dryRun;
 
     @Mixin
@@ -52,7 +56,7 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!count.equals("all") && !count.matches("[1-9][0-9]{0,2}")) {
-            throw new UserError("'" + count + "' is no number of replicas: say 1, 3, 5 …, or 'all'");
+            throw new UserError("'" + count + "' is not a valid number of replicas: use 1, 3, 5 …, or 'all'");
         }
         ConnectOptions access = cluster.access();
         ReplicaCount replicas = new ReplicaCount(questions -> cluster.again(access, questions), access);
@@ -66,13 +70,13 @@ final class ReplicasCommand extends Subcommand implements Callable<Integer> {
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
         if (!replicas.setDesired(desired)) {
-            say("nothing to do: so it is");
+            say("nothing to do: the replicas are already in place");
             return 0;
         }
-        say("replicas are on their way" + (desired.isAll() ? "" : "; 'balsa cluster replicas all' brings them back"));
+        say("replicas are moving" + (desired.isAll() ? "" : "; 'balsa cluster replicas all' reverts this"));
         if (timeout > 0) {
             if (!replicas.await(desired, until, this::say)) {
-                throw new UserError("after " + timeout + " s they are still under way; it goes on by itself");
+                throw new UserError("timeout after " + timeout + " s; the replicas continue to move in the background");
             }
             say("done");
         }

@@ -1,4 +1,4 @@
-/** {@code balsa cluster}: nodes that come, go and lead, groups, slots. */
+/** {@code balsa cluster}: membership, leadership, groups and slots. */
 @NullMarked
 package dev.balsa.node.cli.cluster;
 

@@ -5,14 +5,14 @@ import dev.balsa.node.backup.Stores;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Where backups lie. */
+/** The options that specify the backup destination. */
 final class BackupDestination {
-    @Parameters(paramLabel = "PLACE", description = "Where backups lie: a folder, or s3://BUCKET/NAME.")
+    @Parameters(paramLabel = "DESTINATION", description = "Backup destination: a directory, or s3://BUCKET/NAME.")
     @SuppressWarnings("NullAway.Init")
     private String place;
 
     @Option(names = "--key-file", defaultValue = "", paramLabel = "FILE",
-            description = "What they are sealed with (default: they are not).")
+            description = "File with the key that encrypts the backups (default: no encryption).")
     @SuppressWarnings("NullAway.Init")
     private String keyFile;
 

@@ -14,8 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa backup keep}: runs until it is ended. */
-@Command(name = "keep", description = "Keeps a copy each so often, and every change behind it, until it is ended.")
+/** {@code balsa backup keep}: continuous backup until the process is stopped. */
+@Command(name = "keep",
+        description = "Back up continuously until stopped: take a full backup at intervals, and archive every change in"
+                + " between.")
 final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
@@ -25,17 +27,19 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private BackupOrigin origin;
 
-    @Option(names = "--every", defaultValue = "6h", paramLabel = "TIME", converter = Length.class,
-            description = "How often everything is copied (default ${DEFAULT-VALUE}).")
+    @Option(names = "--every", defaultValue = "6h", paramLabel = "DURATION", converter = Length.class,
+            description = "Interval between full backups, for example 30m, 12h or 7d (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Duration every;
 
-    @Option(names = {"--retention", "--for"}, paramLabel = "TIME", converter = Length.class,
-            description = "How long moments are kept, as 7d (default: for ever).")
+    @Option(names = {"--retention", "--for"}, paramLabel = "DURATION", converter = Length.class,
+            description = "Delete backups and changes that are not needed to restore to any time within this period,"
+                    + " for example 7d. The newest backup is always kept (default: delete nothing).")
     private @Nullable Duration keep;
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
-            description = "Where changes wait while PLACE takes none (default ${DEFAULT-VALUE}).")
+            description = "Directory that buffers changes while the destination is unavailable (default:"
+                    + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 
@@ -43,7 +47,7 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         quiet();
         if (!Files.isDirectory(spool) || !Files.isWritable(spool)) {
-            throw new UserError(spool + " is no directory to write to: name another one with --spool");
+            throw new UserError(spool + " is not a writable directory: choose a different one with --spool");
         }
         Archive archive = place.archive();
         new ContinuousBackup(origin.origin(), archive, new ContinuousBackup.Plan(every, keep, true, spool), this::say)

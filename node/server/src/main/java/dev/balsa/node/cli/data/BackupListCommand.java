@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code balsa backup list}. */
-@Command(name = "list", description = "Lists backups, and from when to when any second can be restored.")
+@Command(name = "list",
+        description = "List the backups, and the time range that each one covers for point-in-time recovery.")
 final class BackupListCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")

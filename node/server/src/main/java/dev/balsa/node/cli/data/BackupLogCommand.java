@@ -39,15 +39,16 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private KeyPatterns keys;
 
-    @Option(names = "--command", split = ",", paramLabel = "NAME", description = "Only changes by these commands.")
+    @Option(names = "--command", split = ",", paramLabel = "NAME",
+            description = "Show only changes made by these commands (comma-separated).")
     private List<String> commands = List.of();
 
     @Option(names = "--from", paramLabel = "TIME", converter = InstantConverter.class,
-            description = "Only later changes.")
+            description = "Show only changes after this time (UTC unless it has an offset).")
     private @Nullable Instant from;
 
     @Option(names = "--to", paramLabel = "TIME", converter = InstantConverter.class,
-            description = "Only earlier changes.")
+            description = "Show only changes before this time (UTC unless it has an offset).")
     private @Nullable Instant to;
 
     private boolean found;
@@ -78,7 +79,7 @@ final class BackupLogCommand extends Subcommand implements Callable<Integer> {
         return !command.is(0, "PING") && !command.is(0, "MULTI") && !command.is(0, "EXEC");
     }
 
-    /** A flush concerns every key. */
+    /** A flush affects every key. */
     private boolean concernsKeys(Args command) {
         var known = Commands.TABLE.find(command);
         if (keys.isEmpty() || known == null || known.spec().name().matches("flushall|flushdb|swapdb")) {

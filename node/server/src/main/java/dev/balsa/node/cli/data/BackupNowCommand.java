@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code balsa backup now}. */
-@Command(name = "now", description = "Copies everything as it is at one moment. Writes go on.")
+@Command(name = "now", description = "Take one consistent full backup while the cluster keeps serving writes.")
 final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -26,8 +26,9 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private BackupOrigin origin;
 
-    @Option(names = {"--retention", "--keep"}, paramLabel = "TIME", converter = Length.class,
-            description = "Then deletes what is not needed for any moment since then: 7d, 12h.")
+    @Option(names = {"--retention", "--keep"}, paramLabel = "DURATION", converter = Length.class,
+            description = "After the backup, delete older backups and changes that are not needed to restore to any"
+                    + " time within this period, for example 7d or 12h (default: delete nothing).")
     private @Nullable Duration keep;
 
     private long toldNanos = System.nanoTime();
@@ -37,7 +38,8 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
         quiet();
         Archive archive = place.archive();
         Backup backup = BackupRun.run(origin.origin(), archive, this::report);
-        say("backup " + backup.id() + ": the state of " + backup.recoveryPoint() + ", " + Length.size(backup.bytes()));
+        say("backup " + backup.id() + ": the state as of " + backup.recoveryPoint() + ", "
+                + Length.size(backup.bytes()));
         if (backup.users() == null) {
             say("warning: the backup has no users, because this account lacks +acl|list");
         }

@@ -14,19 +14,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code balsa backup verify}. */
-@Command(name = "verify", description = "Reads a backup as restore does: one that was never read is none.")
+@Command(name = "verify",
+        description = "Verify a backup by reading it as a restore would. The exit status is 1 if anything is missing.")
 final class BackupVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private BackupDestination place;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", defaultValue = "",
-            description = "Which one (default: the newest moment there is).")
+            description = "Id of the backup to verify (default: the newest recovery point).")
     @SuppressWarnings("NullAway.Init")
     private String id;
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
-            description = "Has room for it (default ${DEFAULT-VALUE}).")
+            description = "Directory for temporary files; needs as much space as the data set (default:"
+                    + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 
@@ -38,7 +40,7 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
                 Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::say);
                 Staging staging = fetched.load()) {
             fetched.requireComplete();
-            say("all is well: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
+            say("backup verified: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
                     + fetched.recoveryPoint());
         }
         return 0;

@@ -28,13 +28,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa feed}: each change as a line of JSON. */
+/** {@code balsa feed}: prints the change feed as JSON lines. */
 @Command(
         name = "feed",
-        description = "Prints each change of the data as a line of JSON, until it is ended.",
+        description = "Print the change feed as JSON, one line per change, until stopped.",
         footer = {
             "",
-            "The nodes need 'feed-max-bytes 64mb', say. With --state, what was printed is known to the next start.",
+            "All nodes must have feed-max-bytes set, for example to 64mb. Use --state to resume after a restart.",
             "",
             "Examples:",
             "  balsa feed --match 'cart:*' | while read -r change; do ...; done",
@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 public final class FeedCommand extends Subcommand implements Callable<Integer> {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int AGAIN_MILLIS = 500;
-    /** With several groups each has its turn. */
+    /** The blocking timeout is short because the groups are polled in turn. */
     private static final String WAIT_MILLIS = "200";
 
     @Mixin
@@ -51,15 +51,15 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
     private AnyNode cluster;
 
     @Option(names = "--match", defaultValue = "*", paramLabel = "PATTERN",
-            description = "Only changes whose key is like that, as for KEYS.")
+            description = "Print only changes whose key matches this pattern, as in KEYS.")
     @SuppressWarnings("NullAway.Init")
     private String pattern;
 
     @Option(names = "--state", paramLabel = "FILE",
-            description = "Remembers what was printed, and goes on from there.")
+            description = "File that stores the position in the feed; the next run resumes from it.")
     private @Nullable Path state;
 
-    /** The id that was printed last, by the key of each feed. */
+    /** The last printed id of each feed, by the feed's key. */
     private final Map<String, String> read = new TreeMap<>();
 
     @Override
@@ -69,7 +69,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
             for (String line : Files.readAllLines(file, StandardCharsets.US_ASCII)) {
                 String[] words = line.split(" ", -1);
                 if (words.length != 2) {
-                    throw new UserError(file + " is no state of a feed: '" + line + "'");
+                    throw new UserError(file + " is not a feed state file: '" + line + "'");
                 }
                 read.put(words[0], words[1]);
             }
@@ -84,7 +84,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
                 if (!reached) {
                     throw e;
                 }
-                spec.commandLine().getErr().println("balsa: " + IoErrors.reason(e) + "; goes on by itself");
+                spec.commandLine().getErr().println("balsa: " + IoErrors.reason(e) + "; reconnecting");
             }
             Thread.sleep(AGAIN_MILLIS);
         }
@@ -111,7 +111,7 @@ public final class FeedCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    /** @throws IOException if the error passes */
+    /** @throws IOException if the error is transient */
     private static RespReply good(RespClient client, String... words) throws IOException {
         try {
             return client.ask(words);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The state at a recovery point as temporary files, and whatever was wrong with it. Used by one thread. */
+/** The state at a recovery point, fetched into temporary files, and any problems found in it. Used by one thread. */
 final class Fetched implements AutoCloseable {
     private final Scratch scratch;
     private final Restoration.Result result;

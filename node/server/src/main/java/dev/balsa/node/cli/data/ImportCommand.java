@@ -15,31 +15,32 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa import}: the data of a Redis into a running cluster. */
+/** {@code balsa import}: loads Redis data files into a running cluster. */
 @Command(
         name = "import",
         sortOptions = false,
-        description = "Copies the keys of a dump or of appendonly files into a running server or cluster, with their "
-                + "times to live.",
+        description = "Import the keys of a Redis RDB or AOF file, with their TTLs, into a running server or cluster.",
         footer = {
             "",
-            "Keys that exist are left alone and counted, unless --replace is given. The files are read into memory "
-                    + "first. Lost connections and changes of leaders are survived. An import that was ended goes on "
-                    + "when the same command is given again; with --replace it begins again.",
+            "Existing keys are skipped and counted, unless --replace is given. Function libraries with the same",
+            "name are always replaced. The files are read into memory first. The import retries after lost",
+            "connections and leader changes. To resume an interrupted import, repeat the command; with --replace",
+            "it starts over.",
             "",
             "Examples:",
             "  balsa import dump.rdb",
             "  balsa import /var/lib/redis/appendonlydir --addr 10.0.0.1:6379",
-            "  balsa import /var/lib/redis --replace        its appendonly files, or else its dump"
+            "  balsa import /var/lib/redis --replace        uses the AOF files if present, otherwise the dump"
         })
 public final class ImportCommand extends Subcommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE",
-            description = "dump.rdb, appendonly.aof, an appendonlydir, or a directory with one of them.")
+            description = "File to import: dump.rdb, appendonly.aof, an appendonlydir, or a directory that contains"
+                    + " one of them.")
     @SuppressWarnings("NullAway.Init")
     private Path file;
 
     @Option(names = "--addr", defaultValue = "127.0.0.1:6379", paramLabel = "HOST:PORT",
-            description = "Where to (default ${DEFAULT-VALUE}).")
+            description = "Address of the target node or proxy (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private String address;
 
@@ -47,7 +48,9 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
     @SuppressWarnings("NullAway.Init")
     private AccessOptions access;
 
-    @Option(names = "--replace", description = "Overwrites keys that exist.")
+    @Option(names = "--replace",
+            description = "Overwrite the value and TTL of existing keys that have the same name as an imported key."
+                    + " Other keys are not deleted.")
     private boolean replace;
 
     @Override
@@ -63,7 +66,7 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
                 run.run();
             } catch (IOException e) {
                 throw new UserError(address + ": " + e.getMessage() + ". " + run.progress()
-                        + "; the same command " + (replace ? "begins again" : "goes on with the others"));
+                        + "; the same command " + (replace ? "starts over" : "imports the remaining keys"));
             }
         }
         return 0;

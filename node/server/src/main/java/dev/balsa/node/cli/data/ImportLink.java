@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that is made again when it breaks, and whose server may lose its leader meanwhile. Who uses it says the
- * whole of what is to be done, which may then happen twice. Used by one thread.
+ * A connection that retries after disconnects and leader changes. The caller passes each unit of work as a task, which
+ * may run more than once. Used by one thread.
  */
 final class ImportLink implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -20,9 +20,9 @@ final class ImportLink implements AutoCloseable {
     private static final int PAUSE_MILLIS = 300;
     private static final Set<String> PASSING = Set.of("CLUSTERDOWN", "TRYAGAIN", "LOADING", "MASTERDOWN", "BUSY");
 
-    /** Something to be done as a whole. */
+    /** A unit of work that is retried as a whole. */
     interface Task<T> {
-        /** @param repeated whether it may have been done, or a part of it, before the connection broke */
+        /** @param repeated whether an earlier attempt may have completed all or part of the task */
         T run(RespClient client, boolean repeated) throws IOException;
     }
 
@@ -39,13 +39,17 @@ final class ImportLink implements AutoCloseable {
         this.out = out;
     }
 
-    /** The database that everything is done in from now on. */
+    /** Selects the database for all later tasks, also after a reconnect. */
     void select(int index) throws IOException {
         database = index;
         run((on, _) -> on.ask("SELECT", Integer.toString(index)));
     }
 
-    /** Does a task, again and again until it was done. @throws IOException if that takes too long */
+    /**
+     * Runs a task, and retries it until it succeeds.
+     *
+     * @throws IOException if the retries time out
+     */
     <T> T run(Task<T> task) throws IOException {
         long since = System.nanoTime();
         boolean repeated = false;
@@ -58,7 +62,7 @@ final class ImportLink implements AutoCloseable {
                     throw e;
                 }
                 if (!repeated) {
-                    out.println("  " + address + ": " + e.getMessage() + "; trying again");
+                    out.println("  " + address + ": " + e.getMessage() + "; retrying");
                     out.flush();
                 }
                 repeated = true;
@@ -67,7 +71,11 @@ final class ImportLink implements AutoCloseable {
         }
     }
 
-    /** A reply that is no error. @throws IOException if the error passes, so that the task is to be done again */
+    /**
+     * Returns the reply unless it is an error.
+     *
+     * @throws IOException if the error is transient, so that the task is retried
+     */
     static RespReply good(RespReply reply) throws IOException {
         if (reply instanceof RespReply.Error(String line)) {
             refuse(line);
@@ -80,7 +88,7 @@ final class ImportLink implements AutoCloseable {
             throw new IOException(line);
         }
         throw new UserError(line.startsWith("MOVED ")
-                ? "this port is for cluster-aware clients: name the node's 'port' and not its 'cluster-port'" : line);
+                ? "this port is for cluster-aware clients: use the node's 'port', not its 'cluster-port'" : line);
     }
 
     private RespClient client() throws IOException {

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Brings all keys of a staging into a running server or cluster. Single use, by one thread. */
+/** Imports all staged keys into a running server or cluster. Single use, by one thread. */
 final class ImportRun {
-    /** Small keys that are sent before replies are read: hides the way there and back. */
+    /** The number of small keys that are pipelined, to hide the round-trip time. */
     private static final int TOGETHER = 512;
     private static final int TOGETHER_BYTES = 2 << 20;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -38,12 +38,12 @@ final class ImportRun {
     private long toldNanos = System.nanoTime();
 
     /**
-     * @param replace whether keys that exist are overwritten
-     * @param laterMillis by which keys live longer than they would have
+     * @param replace whether existing keys are overwritten
+     * @param laterMillis the amount by which expiry times are postponed
      */
     record Manner(boolean replace, long laterMillis) {}
 
-    /** A key that one command brings over. */
+    /** A key that fits in one RESTORE command. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Small(byte[] key, byte[] deadline, byte[] payload) {}
 
@@ -71,22 +71,23 @@ final class ImportRun {
         }
         sendTogether();
         out.accept("imported " + restored + " of " + total + " keys"
-                + (existed > 0 ? ", " + existed + " existed already" : ""));
+                + (existed > 0 ? ", " + existed + " already existed" : ""));
     }
 
-    /** How far it has come. */
+    /** Describes the progress so far. */
     String progress() {
-        return (restored + existed) + " of " + total + " keys are there";
+        return (restored + existed) + " of " + total + " keys are done";
     }
 
-    /** Before anything is changed. */
+    /** Checks that all needed databases exist, before anything is changed. */
     private void checkDatabases() throws IOException {
         int highest = staging.highestDatabase();
         try {
             link.select(highest);
         } catch (UserError e) {
             throw !"ERR DB index is out of range".equals(e.getMessage()) ? e
-                    : new UserError("there are keys in database " + highest + ", which the server has not: start it"
+                    : new UserError(
+                            "there are keys in database " + highest + ", which the server does not have: start it"
                             + " with 'databases " + (highest + 1) + "'. Nothing was imported");
         }
         link.select(0);
@@ -140,7 +141,7 @@ final class ImportRun {
         togetherBytes = 0;
     }
 
-    /** Which keys were brought over; the others existed. */
+    /** Returns for each key whether it was imported; false means that it already existed. */
     private boolean[] restore(RespClient client, boolean repeated) throws IOException {
         for (Small small : together) {
             if (manner.replace) {
@@ -156,7 +157,7 @@ final class ImportRun {
         boolean[] brought = new boolean[together.size()];
         for (int i = 0; i < brought.length; i++) {
             if (replies.get(i) instanceof RespReply.Error(String line) && line.startsWith("BUSYKEY")) {
-                // Maybe it is ours, from before the connection broke.
+                // An earlier attempt may have written this key before the connection broke.
                 brought[i] = repeated && isSame(client, together.get(i));
             } else {
                 ImportLink.good(replies.get(i));

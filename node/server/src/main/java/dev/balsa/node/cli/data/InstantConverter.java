@@ -8,7 +8,10 @@ import java.time.OffsetTime;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A moment as people write it, in UTC: {@code 14:03:20} is today's, or yesterday's if that is still to come. */
+/**
+ * Parses a time, in UTC by default. A time of day such as {@code 14:03:20} means today, or yesterday if it would be in
+ * the future.
+ */
 final class InstantConverter implements ITypeConverter<Instant> {
     @Override
     public Instant convert(String text) {
@@ -24,7 +27,7 @@ final class InstantConverter implements ITypeConverter<Instant> {
             return today.isAfter(Instant.now()) ? today.minusSeconds(24 * 60 * 60) : today;
         } catch (DateTimeException e) {
             throw new TypeConversionException(
-                    "'" + text + "' is no time: use 14:03:20 or "
+                    "'" + text + "' is not a valid time: use 14:03:20 or "
                             + "2026-12-20T14:03:20, in UTC or with an offset such as +08:00");
         }
     }

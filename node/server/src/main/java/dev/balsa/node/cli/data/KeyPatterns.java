@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 /** The option {@code --match}. */
 final class KeyPatterns implements Predicate<byte[]> {
     @Option(names = "--match", paramLabel = "PATTERN",
-            description = "Only keys that match this pattern, as in KEYS. May be repeated.")
+            description = "Include only keys that match this pattern, as in KEYS. May be repeated.")
     private List<String> patterns = List.of();
 
     boolean isEmpty() {

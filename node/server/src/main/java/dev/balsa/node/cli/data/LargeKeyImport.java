@@ -12,16 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- *     WATCH t, LLEN t                              as long as before this piece? as long as after it?
- *     MULTI, RPUSH t ..., PEXPIRE t 1 hour, EXEC   only if nothing has changed t meanwhile
+ *     WATCH t, LLEN t                              the length shows whether this piece was added
+ *     MULTI, RPUSH t ..., PEXPIRE t 1 hour, EXEC   only if t is unchanged since WATCH
  *     ...
  *     MULTI, PERSIST t, RENAME t key, EXEC
  *
- * So a piece whose reply was lost is never added twice, also if it arrives late, and nobody sees half a value. What an
- * import leaves behind that is ended meanwhile dies within the hour; the next one begins that key again.
+ * A piece whose reply was lost is thus never added twice, even if it arrives late, and clients never see a partial
+ * value. The temporary key of an interrupted import expires within an hour; the next import restarts that key.
  */
 
-/** Brings one large value over in pieces, under another name until it is whole. Used by one thread. */
+/** Imports one large value in pieces, under a temporary name until it is complete. Used by one thread. */
 final class LargeKeyImport {
     private static final String ABANDONED_MILLIS = "3600000";
     private static final int ATTEMPTS = 5;
@@ -36,12 +36,12 @@ final class LargeKeyImport {
     private final boolean replace;
     private long size;
 
-    /** Somebody else has changed what is being built. */
+    /** Another client has modified the temporary key. */
     private static final class ChangedException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** @param deadline of the key, as RESTORE takes it */
+    /** @param deadline the key's expiry time, as an argument for RESTORE */
     LargeKeyImport(ImportLink link, EntryView entry, byte[] key, byte[] deadline, FieldExpiryShift fields,
             boolean replace) {
         this.fields = fields;
@@ -54,7 +54,7 @@ final class LargeKeyImport {
         sizeCommand = KeyPieces.sizeCommand(entry.type());
     }
 
-    /** False if the key was there already and is to be left alone. */
+    /** Returns false if the key already exists and must not be overwritten. */
     boolean run() throws IOException {
         for (int i = 0; i < ATTEMPTS; i++) {
             if (!replace && number(word("EXISTS"), key) > 0) {
@@ -66,11 +66,12 @@ final class LargeKeyImport {
                 KeyPieces.make(entry, name, this::add);
                 return finish();
             } catch (ChangedException e) {
-                // From the beginning.
+                // Start over.
             }
         }
-        throw new UserError("somebody else changes the key '" + new String(name, StandardCharsets.ISO_8859_1)
-                + "', which this import needs for itself: is another one running?");
+        throw new UserError(
+                "another client keeps modifying the temporary key '" + new String(name, StandardCharsets.ISO_8859_1)
+                + "': is another import running?");
     }
 
     private long number(byte[]... command) throws IOException {
@@ -107,14 +108,14 @@ final class LargeKeyImport {
         boolean moved = link.run((client, repeated) -> {
             long now = watch(client);
             if (repeated && now == 0 && size != 0) {
-                return true; // It was moved, and the reply was lost.
+                return true; // The rename succeeded, but its reply was lost.
             }
             if (size != KeyPieces.ANY_SIZE && now != size) {
                 throw new ChangedException();
             }
             RespReply reply = exec(client, last).getLast();
             if (reply instanceof RespReply.Error(String line) && line.equals("ERR no such key")) {
-                return true; // Its time was over.
+                return true; // The key has already expired.
             }
             return !(ImportLink.good(reply) instanceof RespReply.Int(long one)) || one == 1;
         });
@@ -124,7 +125,7 @@ final class LargeKeyImport {
         return moved;
     }
 
-    /** Watches the name; returns how large the value under it is. */
+    /** Watches the temporary key, and returns the size of its value. */
     private long watch(RespClient client) throws IOException {
         client.send(word("WATCH"), name);
         client.send(sizeCommand, name);
@@ -156,7 +157,7 @@ final class LargeKeyImport {
         throw new ChangedException();
     }
 
-    /** Another name in the slot of the key, the same each time. */
+    /** Returns a deterministic temporary name in the same slot as the key. */
     private static byte[] besides(byte[] key) {
         int slot = Slots.slot(key, 0, key.length);
         int number = 0;

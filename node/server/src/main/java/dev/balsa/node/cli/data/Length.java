@@ -7,7 +7,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Lengths of time and of files, as people write them. */
+/** Parses durations and formats sizes in human-readable form. */
 final class Length implements ITypeConverter<Duration> {
     private static final String[] SIZES = {"bytes", "KB", "MB", "GB", "TB"};
 

@@ -7,8 +7,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code balsa migrate abort}: the cluster is its own again. */
-@Command(name = "abort", description = "The cluster keeps what it has, follows no longer, and takes writes.")
+/** {@code balsa migrate abort}: cancels a migration and makes the cluster writable. */
+@Command(name = "abort",
+        description = "Abort a migration. The cluster keeps the data copied so far, stops replicating and accepts"
+                + " writes. The source is not changed.")
 final class MigrateAbortCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
@@ -19,7 +21,7 @@ final class MigrateAbortCommand extends Subcommand implements Callable<Integer> 
         try (MigrationTarget target = options.target()) {
             boolean followed = target.isFollowing();
             target.end();
-            say(target + (followed ? " takes writes now" : " followed nothing"));
+            say(target + (followed ? " now accepts writes" : " has no migration in progress"));
         }
         return 0;
     }

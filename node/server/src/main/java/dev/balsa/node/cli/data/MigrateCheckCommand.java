@@ -9,15 +9,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa migrate check}: would a migration work? */
+/** {@code balsa migrate check}: checks the preconditions of a migration. */
 @Command(name = "check",
-        description = "Tests versions, rights, the type of every key and one value of each type. Changes nothing.")
+        description = "Check whether a migration can succeed, without changing anything. Tests versions, ACL"
+                + " permissions, the type of every key and one value of each type.")
 final class MigrateCheckCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private MigrateOptions options;
 
-    @Option(names = "--by", defaultValue = "psync", paramLabel = "WAY", description = "psync (default) or scan.")
+    @Option(names = "--by", defaultValue = "psync", paramLabel = "METHOD",
+            description = "Migration method to check: psync (default) or scan.")
     @SuppressWarnings("NullAway.Init")
     private String way;
 

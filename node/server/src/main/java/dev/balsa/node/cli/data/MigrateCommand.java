@@ -12,17 +12,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa migrate}: data of a running Redis come over while it goes on. */
+/** {@code balsa migrate}: live migration from a running Redis. */
 @Command(
         name = "migrate",
-        description = "Takes over the data of a running Redis, and then each of its changes, until clients move.",
+        description = "Migrate from a running Redis: copy its data, then replicate its changes until the cutover.",
         subcommands = {
             MigrateCheckCommand.class, MigrateVerifyCommand.class, MigrateFinishCommand.class, MigrateAbortCommand.class
         },
         footer = {
             "",
-            "Meanwhile the cluster may be read and takes no other writes. It knows how far it is: after Ctrl-C or any",
-            "break the same command goes on from there.",
+            "During the migration the cluster is read-only for clients. It stores its replication offset, so the",
+            "same command resumes after Ctrl-C or any other interruption.",
             "",
             "Examples:",
             "  balsa migrate redis://10.0.0.5:6379 --to 10.0.1.1:6379",
@@ -33,17 +33,20 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
     @SuppressWarnings("NullAway.Init")
     private MigrateOptions options;
 
-    @Option(names = "--replace", description = "Keys that the cluster has may go.")
+    @Option(names = "--replace",
+            description = "Delete all existing keys of the target cluster before copying. Without this option, a target"
+                    + " that has keys is refused.")
     private boolean replace;
 
-    @Option(names = "--by", defaultValue = "psync", paramLabel = "WAY",
-            description = "psync: follows the source (default). scan: copies it again and again until it changes no "
-                    + "more, where nobody may follow it.")
+    @Option(names = "--by", defaultValue = "psync", paramLabel = "METHOD",
+            description = "Migration method. psync (default) replicates from the source. scan copies the source"
+                    + " repeatedly until a pass finds no changes; use it if the source refuses PSYNC.")
     @SuppressWarnings("NullAway.Init")
     private String way;
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
-            description = "Where lies what the cluster has not taken yet (default ${DEFAULT-VALUE}).")
+            description = "Directory that buffers the copy and the changes not yet applied to the target (default:"
+                    + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
@@ -51,8 +54,8 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
     public Integer call() throws IOException, InterruptedException {
         quiet();
         boolean scans = isScan(way);
-        Thread interrupted = new Thread(() -> say(scans ? "stopped    the target has a part of the keys: run the"
-                + " command again with --replace" : "stopped    a target that follows stays read-only: run the same"
+        Thread interrupted = new Thread(() -> say(scans ? "stopped    the target has only some of the keys: run the"
+                + " command again with --replace" : "stopped    a replicating target stays read-only: run the same"
                 + " command to resume, or 'balsa migrate abort'"));
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (MigrationTarget target = options.target()) {
@@ -69,7 +72,7 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
 
     static boolean isScan(String way) {
         if (!way.equals("psync") && !way.equals("scan")) {
-            throw new UserError("--by is psync or scan");
+            throw new UserError("--by must be psync or scan");
         }
         return way.equals("scan");
     }

@@ -9,10 +9,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code balsa migrate finish}: from now on the cluster takes the writes. */
+/** {@code balsa migrate finish}: switches writes over to the cluster. */
 @Command(name = "finish",
-        description = "Holds up writes at the source for a moment, takes over the last one, and has the cluster take "
-                + "them from now on. 'balsa migrate' must be running.")
+        description = "Cut over to the cluster: briefly pause writes on the source, apply the last change, and make"
+                + " the cluster writable. The source rejects writes afterwards. 'balsa migrate' must be running.")
 final class MigrateFinishCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")

@@ -11,34 +11,35 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** From where and to where data move. */
+/** The options that specify the source and the target of a migration. */
 final class MigrateOptions {
     @Parameters(arity = "0..1", paramLabel = "redis://HOST:PORT",
-            description = "The Redis that they come from; rediss:// by TLS. Its password is in BALSA_SOURCE_PASSWORD.")
+            description = "URL of the source Redis; use rediss:// for TLS. The password is read from"
+                    + " BALSA_SOURCE_PASSWORD.")
     private @Nullable String source;
 
     @Option(names = "--to", defaultValue = "127.0.0.1:6379", paramLabel = "HOST:PORT",
-            description = "A node of the cluster that takes them (default ${DEFAULT-VALUE}).")
+            description = "Address of a node of the target cluster (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private String target;
 
     @Option(names = "--source-cacert", defaultValue = "", paramLabel = "FILE",
-            description = "The CA of the source's certificate (default: those that Java trusts).")
+            description = "CA certificate for verifying the source (default: Java's trust store).")
     @SuppressWarnings("NullAway.Init")
     private String sourceCa;
 
     @Option(names = "--source-cert", defaultValue = "", paramLabel = "FILE",
-            description = "The client certificate for the source.")
+            description = "Client certificate to present to the source.")
     @SuppressWarnings("NullAway.Init")
     private String sourceCert;
 
     @Option(names = "--source-key", defaultValue = "", paramLabel = "FILE",
-            description = "Its private key.")
+            description = "Private key for --source-cert.")
     @SuppressWarnings("NullAway.Init")
     private String sourceKey;
 
     @Option(names = "--source-any-name",
-            description = "Accepts a certificate of --source-cacert whatever host it names.")
+            description = "Do not verify the host name in the source's certificate. Requires --source-cacert.")
     private boolean anyName;
 
     @Mixin
@@ -47,7 +48,8 @@ final class MigrateOptions {
 
     SourceAddress source() {
         if (source == null) {
-            throw new UserError("from where? For example: balsa migrate redis://10.0.0.5:6379 --to 10.0.1.1:6379");
+            throw new UserError(
+                    "missing source URL. For example: balsa migrate redis://10.0.0.5:6379 --to 10.0.1.1:6379");
         }
         return SourceAddress.parse(source);
     }
@@ -67,7 +69,7 @@ final class MigrateOptions {
                 password, AccessOptions.context(sourceCert, sourceKey, sourceCa, "", false), !anyName);
     }
 
-    /** Without --tls, only a rediss:// source can be meant by --cacert, --cert and --key. */
+    /** Without --tls, the options --cacert, --cert and --key can only refer to a rediss:// source. */
     private boolean sharesTlsOptions() {
         return access.hasUnusedTlsOptions() && source != null && source().tls()
                 && (sourceCa + sourceCert + sourceKey).isEmpty();

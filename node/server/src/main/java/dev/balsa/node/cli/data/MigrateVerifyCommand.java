@@ -10,17 +10,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code balsa migrate verify}: is everything there? */
+/** {@code balsa migrate verify}: compares the source and the target. */
 @Command(name = "verify",
-        description = "Compares all values of both sides at one moment, while both go on. 'balsa migrate' must be "
-                + "running. Exit status 1 if they differ.")
+        description = "Compare all values of the source and the target at a consistent point, while both keep running."
+                + " 'balsa migrate' must be running. The exit status is 1 if they differ.")
 final class MigrateVerifyCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private MigrateOptions options;
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
-            description = "Has room for both copies (default ${DEFAULT-VALUE}).")
+            description = "Directory for temporary files; needs space for two copies of the data set (default:"
+                    + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         sortOptions = false,
-        description = "Brings back everything as it was at a moment: the newest one, unless another is named.",
+        description = "Restore a backup into a running cluster or an RDB file, by default at the newest recovery"
+                + " point.",
         footer = {
             "",
             "Times are UTC unless they have an offset: 14:03:20, 2026-12-20T14:03:20+08:00. The state is that of the "
@@ -48,15 +49,18 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @SuppressWarnings("NullAway.Init")
     private BackupDestination place;
 
-    @Option(names = "--at", paramLabel = "TIME", converter = InstantConverter.class, description = "As it was then.")
+    @Option(names = "--at", paramLabel = "TIME", converter = InstantConverter.class,
+            description = "Restore to the last recovery point at or before this time (UTC unless it has an offset).")
     private @Nullable Instant at;
 
     @Option(names = "--before", paramLabel = "COMMAND", defaultValue = "",
-            description = "As it was before the last command that begins so, FLUSHALL or \"DEL users\".")
+            description = "Restore to just before the last command that starts with these words, for example FLUSHALL"
+                    + " or \"DEL users\".")
     @SuppressWarnings("NullAway.Init")
     private String before;
 
-    @Option(names = "--id", paramLabel = "ID", defaultValue = "", description = "As it was when this backup was taken.")
+    @Option(names = "--id", paramLabel = "ID", defaultValue = "",
+            description = "Restore the full backup with this id, without later changes.")
     @SuppressWarnings("NullAway.Init")
     private String id;
 
@@ -64,36 +68,46 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     @SuppressWarnings("NullAway.Init")
     private KeyPatterns keys;
 
-    @Option(names = "--users", description = "With --into: also create the backup's users, and overwrite the rules and "
-            + "passwords of existing users with the same names.")
+    @Option(names = "--users",
+            description = "With --into: also create the backup's users, and overwrite the rules and passwords of"
+                    + " existing users with the same names.")
     private boolean restoresUsers;
 
-    @Option(names = "--aclfile", paramLabel = "FILE", description = "Also write the backup's users to this ACL file.")
+    @Option(names = "--aclfile", paramLabel = "FILE",
+            description = "Also write the backup's users to this ACL file. An existing file is overwritten.")
     private @Nullable Path aclFile;
 
-    @Option(names = "--rdb", paramLabel = "FILE", description = "Writes it to a file that Redis loads.")
+    @Option(names = "--rdb", paramLabel = "FILE",
+            description = "Write the restored data to this RDB file, which Redis can load. An existing file is"
+                    + " overwritten.")
     private @Nullable Path rdb;
 
     @Option(names = "--into", paramLabel = "HOST:PORT",
-            description = "Brings it into a running cluster, of any number of groups.")
+            description = "Restore into the running cluster at this address, which may have any number of groups. If"
+                    + " it has keys, --missing-only or --replace is required. Function libraries with the same name"
+                    + " are replaced.")
     private @Nullable String address;
 
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private AccessOptions access;
 
-    @Option(names = "--missing-only", description = "Keys that the cluster has are left alone.")
+    @Option(names = "--missing-only", description = "With --into: restore only keys that do not exist in the cluster.")
     private boolean missingOnly;
 
-    @Option(names = "--replace", description = "Keys that the cluster has are overwritten.")
+    @Option(names = "--replace",
+            description = "With --into: overwrite the value and TTL of existing keys that have the same name as a"
+                    + " restored key. Other keys are not deleted.")
     private boolean replace;
 
     @Option(names = {"--keep-ttl", "--keep-deadlines"},
-            description = "Keys die when they would have died, not as much later as they are brought back.")
+            description = "With --into: keys keep their absolute expiry times. By default they get the TTL that"
+                    + " remained at the recovery point.")
     private boolean keepDeadlines;
 
     @Option(names = "--spool", defaultValue = "${sys:java.io.tmpdir}", paramLabel = "DIR",
-            description = "Has room for it meanwhile (default ${DEFAULT-VALUE}).")
+            description = "Directory for temporary files; needs as much space as the data set (default:"
+                    + " ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 
@@ -103,10 +117,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         String to = address;
         Path file = rdb;
         if ((to == null) == (file == null)) {
-            throw new UserError("where to? Say --into HOST:PORT for a running cluster, or --rdb FILE for a file");
+            throw new UserError(
+                    "specify exactly one target: --into HOST:PORT for a running cluster, or --rdb FILE for a file");
         }
         if (!id.isEmpty() && (at != null || !before.isEmpty())) {
-            throw new UserError("--id names a moment by itself: leave --at and --before out");
+            throw new UserError("--id cannot be combined with --at or --before");
         }
         if (restoresUsers && to == null) {
             throw new UserError("--users needs --into: use --aclfile FILE with --rdb");
@@ -183,7 +198,8 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         try (RespClient client = RespClient.open(to, access.access(), TIMEOUT_MILLIS)) {
             boolean empty = !((RespReply.Bulk) client.ask("INFO", "keyspace")).text().contains("keys=");
             if (!empty && !missingOnly && !replace) {
-                throw new UserError(to + " has keys: say --missing-only if they are to be left alone, or --replace");
+                throw new UserError(to + " is not empty: use --missing-only to keep existing keys, or --replace to"
+                        + " overwrite them");
             }
         }
     }
@@ -196,7 +212,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 run.run();
             } catch (IOException e) {
                 throw new UserError(to + ": " + e.getMessage() + ". " + run.progress()
-                        + "; give the same command again, with --missing-only");
+                        + "; repeat the command with --missing-only");
             }
         }
     }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory that is gone in the end, with all that is in it. */
+/** A temporary directory, which is deleted recursively on close. */
 record Scratch(Path directory) implements AutoCloseable {
     static Scratch in(Path spool) throws IOException {
         if (!Files.isDirectory(spool) || !Files.isWritable(spool)) {
-            throw new UserError(spool + " is no directory to write to: name another one with --spool");
+            throw new UserError(spool + " is not a writable directory: choose a different one with --spool");
         }
         return new Scratch(Files.createTempDirectory(spool, "balsa-"));
     }

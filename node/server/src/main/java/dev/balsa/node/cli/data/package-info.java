@@ -1,4 +1,4 @@
-/** Commands that bring data in and out: import, migrate, backup, restore. */
+/** Commands that move data in and out: import, migrate, backup, restore and feed. */
 @NullMarked
 package dev.balsa.node.cli.data;
 

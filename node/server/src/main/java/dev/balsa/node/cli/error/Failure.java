@@ -18,19 +18,19 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * What a command says when it fails: one sentence if the user can mend it, a trace if it is our fault. The command line
- * is never repeated, because passwords stand in it. Stateless.
+ * Reports the failure of a command: one sentence for an error that the user can fix, a stack trace for a bug. The
+ * command line is never echoed, because it may contain passwords. Stateless.
  */
 public final class Failure {
-    /** A user's mistake; picocli ends with the same status. */
+    /** The exit status for a user error; picocli uses the same. */
     private static final int MISTAKE = 2;
 
-    /** What Java makes of bytes that are no text in the encoding it was started with. */
+    /** The replacement character, which Java substitutes for bytes that are invalid in the platform encoding. */
     private static final char UNREADABLE = '\uFFFD';
 
     private Failure() {}
 
-    /** A command threw {@code e}; returns the exit status. */
+    /** Reports an exception thrown by a command, and returns the exit status. */
     public static int of(Exception e, CommandLine line, ParseResult unusedParsed) {
         return of(e, line.getCommandName(), line.getErr());
     }
@@ -47,7 +47,7 @@ public final class Failure {
         return e instanceof ConfigFile.ConfigException || e instanceof UserError ? MISTAKE : 1;
     }
 
-    /** The words of a command line do not fit; returns the exit status. */
+    /** Reports an invalid command line, and returns the exit status. */
     public static int of(ParameterException e, String[] unusedArguments) {
         CommandLine line = e.getCommandLine();
         boolean first = line.getParent() == null;
@@ -55,42 +55,42 @@ public final class Failure {
         if (e instanceof UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().getFirst();
             what = word.startsWith("-") ? "unknown option " + optionName(word)
-                    : first ? "there is no command '" + word + "'"
-                    : "there are more words than '" + line.getCommandSpec().qualifiedName() + "' takes";
+                    : first ? "unknown command '" + word + "'"
+                    : "too many arguments for '" + line.getCommandSpec().qualifiedName() + "'";
         }
         line.getErr().println("balsa: " + what + "; see 'balsa help" + (first ? "" : " " + line.getCommandName()) + "'");
         return MISTAKE;
     }
 
-    /** What stands behind it may be a password: {@code --pas=secret}, {@code -psecret}. */
+    /** Strips the option's value, which may be a password: {@code --pas=secret}, {@code -psecret}. */
     private static String optionName(String word) {
         return word.startsWith("--") ? word.replaceFirst("=.*", "") : word.substring(0, Math.min(2, word.length()));
     }
 
-    /** What is wrong with a command line before anybody looks at what it means; null: nothing. */
+    /** Returns an error message if an argument or the working directory cannot be decoded, otherwise null. */
     public static @Nullable String unreadable(String... arguments) {
         String way = " in this machine's encoding (" + System.getProperty("sun.jnu.encoding")
-                + "): start Balsa with LC_ALL=C.UTF-8, and give files names in UTF-8";
+                + "): start Balsa with LC_ALL=C.UTF-8, and use UTF-8 file names";
         if (System.getProperty("user.dir", "").indexOf(UNREADABLE) >= 0) {
-            return "the name of this directory is no text" + way;
+            return "the name of the working directory is invalid" + way;
         }
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i].indexOf(UNREADABLE) >= 0) {
-                return "word " + (i + 1) + " of the command line is no text" + way;
+                return "argument " + (i + 1) + " of the command line is invalid" + way;
             }
         }
         return null;
     }
 
-    /** What the user can mend; null: it is our fault. */
+    /** Returns the message for an error that the user can fix, or null for a bug. */
     static @Nullable String sentence(Throwable e) {
         Throwable cause = e.getCause();
         return switch (e) {
             case ConfigFile.ConfigException _, UserError _, RaftStartException _ -> e.getMessage();
             case UncheckedIOException _, ExecutionException _, CompletionException _ when cause != null ->
                     sentence(cause);
-            case UnresolvedAddressException _ -> "an address is unknown to this machine";
-            case InvalidPathException path -> "'" + path.getInput() + "' cannot be a file's name: " + path.getReason();
+            case UnresolvedAddressException _ -> "a host name cannot be resolved";
+            case InvalidPathException path -> "'" + path.getInput() + "' is not a valid file name: " + path.getReason();
             case IOException io -> IoErrors.reason(io);
             default -> null;
         };

@@ -1,4 +1,4 @@
-/** What ends a command: an error of its user, or a failure. */
+/** Error reporting of the command line. */
 @NullMarked
 package dev.balsa.node.cli.error;
 

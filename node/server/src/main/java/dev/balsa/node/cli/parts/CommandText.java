@@ -3,7 +3,7 @@ package dev.balsa.node.cli.parts;
 import dev.balsa.proto.resp.Args;
 import java.util.Locale;
 
-/** A command as one types it into redis-cli, cut to what a line bears. Functions. */
+/** Formats a command in redis-cli's syntax, truncated to fit on a line. Stateless. */
 public final class CommandText {
     private static final int ARGUMENT_BYTES_MAX = 64;
     private static final int ARGUMENTS_MAX = 16;

@@ -9,23 +9,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What all commands have. */
+/** The base class of all subcommands. */
 public abstract class Subcommand {
     private static final int LAST = 100;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, order = LAST, description = "Shows this help.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, order = LAST, description = "Show this help and exit.")
     private boolean unusedHelp;
 
     @Spec
     @SuppressWarnings("NullAway.Init")
     protected CommandSpec spec;
 
-    /** For tools whose output is for people: the log has nothing but what goes wrong. */
+    /** Restricts logging to errors, for tools whose output is meant for users. */
     protected static void quiet() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
     }
 
-    /** Prints a line that is to be seen at once. */
+    /** Prints a line and flushes it. */
     protected void say(String line) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);

@@ -1,4 +1,4 @@
-/** What all commands are made of. */
+/** Code shared by all commands. */
 @NullMarked
 package dev.balsa.node.cli.parts;
 

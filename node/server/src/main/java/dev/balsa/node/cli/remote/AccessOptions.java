@@ -10,49 +10,52 @@ import java.io.IOException;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
-/** Who a tool is to the servers it talks to: options with redis-cli's names. */
+/** The authentication and TLS options of the tools, named as in redis-cli. */
 public final class AccessOptions {
-    @Option(names = "--user", defaultValue = "", paramLabel = "NAME", description = "A user, if not the default one.")
+    @Option(names = "--user", defaultValue = "", paramLabel = "NAME",
+            description = "ACL user to authenticate as (default: the default user).")
     @SuppressWarnings("NullAway.Init")
     private String user;
 
     @Option(names = {"-a", "--pass", "--password"}, defaultValue = "${env:REDISCLI_AUTH:-${env:BALSA_PASSWORD:-}}",
-            paramLabel = "PASSWORD", description = "Its password, or REDISCLI_AUTH, or BALSA_PASSWORD.")
+            paramLabel = "PASSWORD", description = "Password of the user (default: the environment variable"
+                    + " REDISCLI_AUTH or BALSA_PASSWORD).")
     @SuppressWarnings("NullAway.Init")
     private String password;
 
-    @Option(names = "--tls", description = "By TLS: every port that is asked must be one.")
+    @Option(names = "--tls", description = "Connect with TLS. Every port that the command contacts must accept TLS.")
     private boolean tls;
 
-    @Option(names = "--cert", defaultValue = "", paramLabel = "FILE", description = "The certificate to show.")
+    @Option(names = "--cert", defaultValue = "", paramLabel = "FILE", description = "Client certificate for TLS.")
     @SuppressWarnings("NullAway.Init")
     private String certFile;
 
-    @Option(names = "--key", defaultValue = "", paramLabel = "FILE", description = "Its private key.")
+    @Option(names = "--key", defaultValue = "", paramLabel = "FILE", description = "Private key for --cert.")
     @SuppressWarnings("NullAway.Init")
     private String keyFile;
 
     @Option(names = "--cacert", defaultValue = "", paramLabel = "FILE",
-            description = "Who must have signed the servers' certificates (default: those that Java trusts).")
+            description = "CA certificate for verifying the servers (default: Java's trust store).")
     @SuppressWarnings("NullAway.Init")
     private String caFile;
 
-    @Option(names = "--cacertdir", defaultValue = "", paramLabel = "DIR", description = "The same, a directory of files.")
+    @Option(names = "--cacertdir", defaultValue = "", paramLabel = "DIR",
+            description = "Directory of CA certificates for verifying the servers.")
     @SuppressWarnings("NullAway.Init")
     private String caDirectory;
 
-    @Option(names = "--insecure", description = "Believes any server's certificate.")
+    @Option(names = "--insecure", description = "Do not verify the server's certificate.")
     private boolean insecure;
 
-    /** @throws UserError if the options do not fit together, or a file cannot be used */
+    /** @throws UserError if the options conflict, or a file cannot be used */
     public ConnectOptions access() {
         if (!tls && hasUnusedTlsOptions()) {
-            throw new UserError("--cert, --key, --cacert, --cacertdir and --insecure mean nothing without --tls");
+            throw new UserError("--cert, --key, --cacert, --cacertdir and --insecure require --tls");
         }
         return tls ? withTls(user, password, (caFile + caDirectory).isEmpty() && !insecure) : withoutTls();
     }
 
-    /** Whether options for TLS are given without {@code --tls}. */
+    /** Returns whether TLS options are given without {@code --tls}. */
     public boolean hasUnusedTlsOptions() {
         return !tls && (!(certFile + keyFile + caFile + caDirectory).isEmpty() || insecure);
     }
@@ -61,7 +64,7 @@ public final class AccessOptions {
         return new ConnectOptions(user, password, null);
     }
 
-    /** Applies the options for TLS to other credentials. */
+    /** Combines the TLS options with other credentials. */
     public ConnectOptions withTls(String otherUser, String otherPassword, boolean verifiesHost) {
         return new ConnectOptions(otherUser, otherPassword, context(certFile, keyFile, caFile, caDirectory, insecure),
                 verifiesHost && !insecure);

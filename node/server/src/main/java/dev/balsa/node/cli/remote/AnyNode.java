@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options by which a command finds a cluster that runs: one address is enough. */
+/** The options for connecting to a running cluster through any one of its nodes. */
 public final class AnyNode {
     @Option(names = "--addr", defaultValue = "127.0.0.1:6379", paramLabel = "HOST:PORT",
-            description = "Any node or front (default ${DEFAULT-VALUE}).")
+            description = "Address of any node or proxy of the cluster (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private String address;
 
@@ -36,8 +36,8 @@ public final class AnyNode {
     }
 
     /**
-     * As {@link #report(ConnectOptions)}, for somebody who goes on looking: when the node that is asked is gone,
-     * another one of the last report is.
+     * Like {@link #report(ConnectOptions)}, for polling: if the given node is unreachable, falls back to the nodes of
+     * the last report.
      */
     public ClusterReport again(ConnectOptions who, List<List<String>> questions) {
         ClusterReport before = last;
@@ -59,7 +59,7 @@ public final class AnyNode {
             try {
                 return ClusterReport.ask(ClusterReport.addressOf(node), who, questions);
             } catch (UserError _) {
-                // The next one may be there.
+                // Try the next node.
             }
         }
         return null;

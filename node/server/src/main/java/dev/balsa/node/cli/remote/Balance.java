@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What leaders and replicas do by themselves, and whether they do. Used by one thread. */
+/** Controls automatic balancing, and describes its next step. Used by one thread. */
 public final class Balance {
     private final Supplier<ClusterReport> reports;
     private final MetadataClient metadata;
@@ -24,9 +24,9 @@ public final class Balance {
         this.metadata = new MetadataClient(reports, access);
     }
 
-    /** Switches balancing on or off, or requests it at once. Returns false if that is in force already. */
+    /** Enables or disables balancing, or requests it immediately. Returns false if that mode is already set. */
     public boolean set(PlacementPolicy.Balance next) throws IOException, InterruptedException {
-        ClusterVersions.requireField(reports.get(), "room-bytes", "follow");
+        ClusterVersions.requireField(reports.get(), "room-bytes", "apply balancing settings");
         return metadata.apply(new SpecChange.SetBalance(next), false);
     }
 
@@ -42,7 +42,7 @@ public final class Balance {
                 .map(answer -> answer.report().text(field)).findFirst().orElse("");
     }
 
-    /** What comes next, or why nothing does, in a sentence. */
+    /** Returns a sentence that describes the next step, or the reason why there is none. */
     public static String next(ClusterReport report) {
         PlacementPolicy policy = policy(report);
         if (policy.balance() == PlacementPolicy.Balance.OFF) {
@@ -51,20 +51,20 @@ public final class Balance {
         List<String> next = new ArrayList<>(replicas(report, policy.spread()));
         for (ClusterReport.Lead lead : report.leads()) {
             if (lead.leader() == null) {
-                return "waits: group " + lead.group().id() + " has no leader";
+                return "waiting: group " + lead.group().id() + " has no leader";
             }
             ClusterMap.Node preferred = report.map().node(PreferredLeaders.of(report.map(), lead.group(), policy));
             boolean asked = report.map().groups().size() > 1
                     || policy.leaders().containsKey(lead.group().id())
                     || policy.drained().contains(lead.leader().id());
             if (asked && preferred != null && !preferred.equals(lead.leader())) {
-                next.add("group " + lead.group().id() + " goes from " + report.map().name(lead.leader().id())
-                        + " to " + report.map().name(preferred.id()) + ", when that is up to date");
+                next.add("group " + lead.group().id() + " leader moves from " + report.map().name(lead.leader().id())
+                        + " to " + report.map().name(preferred.id()) + " once up to date");
             }
         }
         String byLoad = ofFirstLeader(report, "balance");
         return !next.isEmpty() ? next.getFirst()
-                : byLoad.isEmpty() ? "nothing to do: leaders and replicas are where they belong" : byLoad;
+                : byLoad.isEmpty() ? "nothing to do: leaders and replicas are balanced" : byLoad;
     }
 
     private static List<String> replicas(ClusterReport report, PlacementPolicy.Spread spread) {
@@ -73,14 +73,14 @@ public final class Balance {
         if (!spread.isAll()) {
             for (ClusterReport.Answer answer : report.answers()) {
                 if (answer.report() == null) {
-                    next.add(report.map().name(answer.node().id()) + " is down: others get its replicas after"
-                            + " replace-dead-after-seconds, if they have room");
+                    next.add(report.map().name(answer.node().id()) + " is down: its replicas move to nodes with enough"
+                            + " memory after replace-dead-after-seconds");
                 }
             }
             List<ClusterMap.Group> placed =
                     Placement.of(map, spread, Placement.zones(map, ReplicaCount.zones(report)));
             placed.stream().filter(group -> !map.groups().contains(group))
-                    .forEach(group -> next.add("replicas of group " + group.id() + " move"));
+                    .forEach(group -> next.add("replicas of group " + group.id() + " will move"));
         }
         return next;
     }

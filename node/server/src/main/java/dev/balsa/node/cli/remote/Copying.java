@@ -6,14 +6,14 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
-/** How much a change would copy and how long that takes, for {@code --dry-run}. Stateless. */
+/** Estimates the data volume and duration of a change, for {@code --dry-run}. Stateless. */
 public final class Copying {
-    /** Of slots, unless somebody has changed it; a snapshot is not much faster. */
+    /** The default rate limit of slot migration; a snapshot transfer is not much faster. */
     private static final double BYTES_PER_SECOND = 50 << 20;
 
     private Copying() {}
 
-    /** In a sentence. */
+    /** Formats the estimate as a sentence. */
     public static String estimate(long bytes) {
         return String.format(Locale.ROOT, "about %s would be copied, in %.0f s or more", StatusTable.size(bytes),
                 Math.ceil((double) bytes / BYTES_PER_SECOND));
@@ -23,7 +23,7 @@ public final class Copying {
         return lead.report() == null ? 0 : lead.report().number("used-bytes");
     }
 
-    /** For slots of a group, if its keys are spread evenly. */
+    /** Returns the bytes in some slots of a group, assuming that its keys are spread evenly. */
     static long ofSlots(ClusterReport report, int source, BitSet slots) {
         return report.leads().stream().filter(lead -> lead.group().id() == source)
                 .mapToLong(lead ->
@@ -31,7 +31,7 @@ public final class Copying {
                 .sum();
     }
 
-    /** For the replicas that nodes would get, if the groups were as these rows have them, in the map's order. */
+    /** Returns the bytes in the replicas that the placement {@code rows} would add. The rows are in the map's order. */
     public static long ofReplicas(ClusterReport report, List<ClusterMap.Group> rows) {
         List<ClusterReport.Lead> leads = report.leads();
         long bytes = 0;

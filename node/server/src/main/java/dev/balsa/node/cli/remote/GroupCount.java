@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class GroupCount {
     private static final int MAX = 1024;
-    /** Each costs threads, and a part of a core. */
+    /** Each replica costs threads and a fraction of a core. */
     private static final int REPLICAS_OF_A_NODE_MAX = 64;
     private static final int LOOK_MILLIS = 500;
     private static final int MAP_LOOKS = 10;
@@ -40,11 +40,11 @@ public final class GroupCount {
         this.metadata = new MetadataClient(reports, access);
     }
 
-    /** Stores the request. Returns false if the cluster has so many groups. */
+    /** Stores the request. Returns false if the cluster already has that many groups. */
     public boolean setDesired(int count) throws IOException, InterruptedException {
         requirePossible(count);
         if (desired(reports.get()) == count) {
-            // It is on its way already, and nobody need be up for that.
+            // The change is already in progress, so the nodes need not all be up.
             return true;
         }
         ClusterReport report = able();
@@ -55,32 +55,31 @@ public final class GroupCount {
         return true;
     }
 
-    /** What {@link #cancel} would end, in a sentence; none: nothing. */
+    /** Describes the change that {@link #cancel} would stop; empty if there is none. */
     public List<String> underWay() {
         int desired = desired(reports.get());
-        return desired == 0 ? List.of() : List.of("the change to " + many(desired) + " would end where it is");
+        return desired == 0 ? List.of() : List.of("the change to " + many(desired) + " would be canceled");
     }
 
-    /** Has the groups stay as they are. */
+    /** Cancels a change of the number of groups. */
     public void cancel() throws IOException, InterruptedException {
         if (desired(reports.get()) != 0) {
             var _ = metadata.apply(new SpecChange.CancelResharding(), false);
         }
     }
 
-    /** @throws UserError if the number of groups is changing: then slots go where that needs them */
+    /** @throws UserError if the number of groups is changing, because the controller then assigns the slots */
     public void requireCalm() {
         int desired = desired(reports.get());
         if (desired != 0) {
-            throw new UserError("the cluster is on its way to " + many(desired)
-                    + ", and its slots with it: wait for the"
-                    + " end, or end it with 'balsa cluster cancel'");
+            throw new UserError("the cluster is resharding to " + many(desired)
+                    + ": wait until that has finished, or stop it with 'balsa cluster cancel'");
         }
     }
 
     private void requirePossible(int count) {
         if (count < 1 || count > MAX) {
-            throw new UserError("a cluster has 1 to " + MAX + " groups, not " + count);
+            throw new UserError("the number of groups must be from 1 to " + MAX + ", not " + count);
         }
         ClusterReport report = reports.get();
         requireCapacity(count, report.map().nodes().size(), ReplicaCount.desired(report));
@@ -91,23 +90,24 @@ public final class GroupCount {
         boolean all = spread.isAll() || !spread.whole().isEmpty();
         int each = all ? groups : Math.ceilDiv(groups * Math.min(nodes, spread.replicas()), nodes);
         if (each > REPLICAS_OF_A_NODE_MAX) {
-            throw new UserError("a node would have replicas of " + each + " groups, and " + REPLICAS_OF_A_NODE_MAX
-                    + " are the most. It takes fewer groups, or more nodes than replicas: balsa cluster replicas 3");
+            throw new UserError("a node would have replicas of " + each + " groups, but the limit is "
+                    + REPLICAS_OF_A_NODE_MAX + ". Use fewer groups, or fewer replicas than nodes: balsa cluster"
+                    + " replicas 3");
         }
     }
 
-    /** Any node may have to found new groups, and each has to know when some end. */
+    /** Requires all nodes to be up: any node may have to bootstrap a new group, and all must learn of removed ones. */
     private ClusterReport able() {
         ClusterReport report = reports.get();
         for (ClusterReport.Answer answer : report.answers()) {
             String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
-                throw new UserError(node + " does not answer, and every node takes part when groups come and go: start"
-                        + " it, or take it out with 'balsa cluster remove'");
+                throw new UserError(node + " is not responding, and changing the number of groups requires all nodes:"
+                        + " start it, or remove it with 'balsa cluster remove'");
             }
             if (!answer.report().has(DESIRED)) {
-                throw new UserError(node + " runs an older version, which cannot follow when groups come and go:"
-                        + " upgrade it first");
+                throw new UserError(node + " runs an older release, which cannot change the number of groups: upgrade"
+                        + " it first");
             }
         }
         return report;
@@ -128,7 +128,7 @@ public final class GroupCount {
         return groups == 1 ? "one group" : groups + " groups";
     }
 
-    // -- what it means ----------------------------------------------------------------------------------------------
+    // -- planning ---------------------------------------------------------------------------------------------------
 
     /** Describes what the request would do, in one sentence for each step. */
     public List<String> plan(int count) throws IOException, InterruptedException {
@@ -137,7 +137,7 @@ public final class GroupCount {
         List<Integer> there = ids(report.map());
         List<String> lines = new ArrayList<>();
         if (there.size() < count) {
-            lines.add(many(count - there.size()) + " more would be founded");
+            lines.add(many(count - there.size()) + " would be added");
         }
         long bytes = 0;
         for (SlotSpread.Move move : moves(report.map(), count)) {
@@ -147,7 +147,7 @@ public final class GroupCount {
                     + ": " + Slots.text(move.slots()));
         }
         for (int id : there.subList(Math.min(count, there.size()), there.size())) {
-            lines.add("group " + id + " would end");
+            lines.add("group " + id + " would be removed");
         }
         if (!lines.isEmpty()) {
             lines.add(Copying.estimate(bytes));
@@ -161,16 +161,17 @@ public final class GroupCount {
             held.put(held.lastKey() + 1, new BitSet());
         }
         if (held.values().stream().mapToInt(BitSet::cardinality).sum() != Slots.COUNT) {
-            throw new UserError("slots are moving now: wait for the end, or end it with 'balsa cluster cancel'");
+            throw new UserError("a slot migration is in progress: wait until it has finished, or stop it with 'balsa"
+                    + " cluster cancel'");
         }
         return SlotSpread.of(held, held.keySet().stream().limit(count).toList());
     }
 
     /**
-     * Waits until there are so many groups.
+     * Waits until the cluster has {@code count} groups.
      *
-     * @param progress hears what has changed
-     * @return whether it came to that in time
+     * @param progress receives a line whenever the state changes
+     * @return false on timeout
      */
     public boolean await(int count, long untilNanos, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -183,13 +184,13 @@ public final class GroupCount {
                 if (metadata.spec().desired() == 0) {
                     return isThere(count);
                 }
-                String now = many(groups) + ", " + orders.left(report.map()) + " slots are on their way";
+                String now = many(groups) + ", " + orders.left(report.map()) + " slots remaining";
                 if (!now.equals(told)) {
                     told = now;
                     progress.accept(now);
                 }
             } catch (GroupLeader.NoAnswer e) {
-                // Somebody else will lead in a moment.
+                // Retry: a new leader will be elected shortly.
                 continue;
             }
             Thread.sleep(LOOK_MILLIS);
@@ -198,14 +199,14 @@ public final class GroupCount {
     }
 
     private boolean isThere(int count) throws InterruptedException {
-        // The map is told a moment later.
+        // The map is updated shortly after the spec.
         for (int i = 0; i < MAP_LOOKS; i++) {
             if (reports.get().map().groups().size() == count) {
                 return true;
             }
             Thread.sleep(LOOK_MILLIS);
         }
-        throw new UserError("it was given up, and there are " + many(reports.get().map().groups().size())
-                + ": the log of the node that leads group 0 says why");
+        throw new UserError("resharding was abandoned, and the cluster has " + many(reports.get().map().groups().size())
+                + ": see the log of the leader of group 0 for the reason");
     }
 }

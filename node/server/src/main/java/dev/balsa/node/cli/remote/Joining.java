@@ -22,9 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node becomes a member of a cluster that is there: it asks the address in {@code join} who is there, and enters
- * itself into the cluster's map. The leaders of the groups see it, and have it copy their data. Used by the main
- * thread.
+ * Joins a node to an existing cluster. The node fetches the map from an address in {@code join} and adds itself to it.
+ * The group leaders then add the node as a member and replicate their data to it. Used by the main thread.
  */
 public final class Joining {
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -35,26 +34,26 @@ public final class Joining {
     private final ClusterMap.@Nullable Node self;
     private final String address;
 
-    /** @param self null: nothing is to be announced */
+    /** @param self null if the node need not be added to the map */
     private Joining(NodeConfig config, ClusterMap.@Nullable Node self, String address) {
         this.config = config;
         this.self = self;
         this.address = address;
     }
 
-    /** What a node's configuration means: it may be a member already, found no cluster, or is to join one. */
+    /** Determines whether the node is already a member, is standalone, bootstraps a cluster or joins one. */
     public static Joining of(NodeConfig config) throws IOException {
         if (!config.members().isEmpty()) {
             if (!config.value("join").isEmpty()) {
-                throw new UserError("'join' is for a cluster that is there, and cluster-node or cluster-members found"
-                        + " one: leave out one of the two");
+                throw new UserError("'join' joins an existing cluster, but cluster-node and cluster-members bootstrap"
+                        + " a new one: use only one of them");
             }
             return isNew(config.dir()) ? orBootstrap(config) : new Joining(config, null, "");
         }
         ClusterMap kept = StartMap.kept(config.dir());
         if (kept != null) {
             String id = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
-            // A node that was removed hears it when it starts.
+            // A removed node reports its removal during startup.
             return new Joining(kept.node(id) == null ? config : config.asMember(id, kept.nodes()), null, "");
         }
         return config.value("join").isEmpty() ? new Joining(config, null, "") : ask(config);
@@ -65,8 +64,8 @@ public final class Joining {
     }
 
     /**
-     * A node that founds a cluster with others may be late: they have one already, which does not know it. Then it is
-     * one node more.
+     * Checks whether the other configured members already form a cluster without this node. If so, the node joins that
+     * cluster instead of bootstrapping one.
      */
     private static Joining orBootstrap(NodeConfig config) throws IOException {
         ConnectOptions access = ConnectOptions.link(config);
@@ -79,7 +78,7 @@ public final class Joining {
                     break;
                 }
             } catch (IOException | UserError e) {
-                // It is not there yet, or has another secret: whoever founds says so.
+                // The member is not up yet, or has a different secret, which the bootstrap reports.
                 continue;
             }
             if (ClusterReport.ask(other.clusterAddress(), access).leads().getFirst().leader() != null) {
@@ -99,7 +98,7 @@ public final class Joining {
             try {
                 return ask(config, address, access);
             } catch (UserError refusal) {
-                // People know the port for clients; nodes speak on the other one, and are refused there.
+                // Users often give the client port, which rejects links between nodes. Try the cluster port as well.
                 failures.add(address + ": " + refusal.getMessage());
                 try {
                     return ask(config, clusterPortBeside(address), access);
@@ -110,9 +109,9 @@ public final class Joining {
                 failures.add(address + ": " + e.getMessage());
             }
         }
-        throw new UserError("no cluster is found by 'join " + config.value("join") + "' ("
-                + String.join("; ", failures) + "). It names nodes that run, by their cluster ports; and cluster-secret"
-                + " must be the same as theirs");
+        throw new UserError("no cluster found with 'join " + config.value("join") + "' ("
+                + String.join("; ", failures) + "). Specify the cluster ports of running nodes, and use the same"
+                + " cluster-secret as they do");
     }
 
     private static Joining ask(NodeConfig config, String address, ConnectOptions access) throws IOException {
@@ -129,7 +128,7 @@ public final class Joining {
         return address.substring(0, colon) + ":" + port;
     }
 
-    /** @param reached the address from which the cluster was reached: it leads back */
+    /** @param reached the local address of the connection to the cluster, at which other nodes can reach this one */
     private static ClusterMap.Node self(NodeConfig config, String reached) throws IOException {
         String id = NodeIdentity.loadOrCreate(config.dir(), config.nodeId());
         String host = config.value("node-name").isEmpty() ? StaticMap.host(config, reached) : config.value("node-name");
@@ -138,12 +137,14 @@ public final class Joining {
         return new ClusterMap.Node(id, host, client, cluster, config.raftPort());
     }
 
-    /** With the members that are there. */
+    /** Returns the configuration with the cluster's current members. */
     public NodeConfig config() {
         return config;
     }
 
-    /** Enters this node into the cluster's map, if it is new there: its ports are free, and its directory its own. */
+    /**
+     * Adds this node to the cluster map if it is new. Called after its ports are checked and its directory is locked.
+     */
     public void announce() throws IOException, InterruptedException {
         if (self == null) {
             return;

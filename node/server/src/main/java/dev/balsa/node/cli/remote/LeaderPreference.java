@@ -27,16 +27,16 @@ public final class LeaderPreference {
     }
 
     /**
-     * Has a node lead nothing, or lead again.
+     * Drains a node of all leadership, or undoes that.
      *
-     * @param dryRun only asks whether it can be
-     * @return false if the preference is in force already
+     * @param dryRun whether to only validate the change
+     * @return false if the preference is already set
      */
     public boolean drain(ClusterMap.Node node, boolean is, boolean dryRun) throws IOException, InterruptedException {
         return change(new SpecChange.Drain(node, is), dryRun);
     }
 
-    /** Has a node lead a group from now on; as {@link #drain}. */
+    /** Makes a node the preferred leader of a group; otherwise like {@link #drain}. */
     public boolean lead(int group, ClusterMap.Node node, boolean dryRun) throws IOException, InterruptedException {
         ClusterReport report = reports.get();
         ClusterMap.Group row = group(report.map(), group);
@@ -48,13 +48,13 @@ public final class LeaderPreference {
         return change(new SpecChange.PreferLeader(group, node), dryRun);
     }
 
-    /** Lets the cluster choose who leads a group; as {@link #drain}. */
+    /** Clears the preferred leader of a group; otherwise like {@link #drain}. */
     public boolean leadByChoice(int group, boolean dryRun) throws IOException, InterruptedException {
         group(reports.get().map(), group);
         return change(new SpecChange.PreferLeader(group, null), dryRun);
     }
 
-    /** @throws UserError if there is none of that number */
+    /** @throws UserError if the group does not exist */
     static ClusterMap.Group group(ClusterMap map, int id) {
         ClusterMap.Group group = map.group(id);
         if (group == null) {
@@ -66,17 +66,17 @@ public final class LeaderPreference {
     }
 
     private boolean change(SpecChange change, boolean dryRun) throws IOException, InterruptedException {
-        ClusterVersions.requireField(reports.get(), "wishes", "read such wishes");
+        ClusterVersions.requireField(reports.get(), "wishes", "apply leader preferences");
         return metadata.apply(change, dryRun);
     }
 
-    /** The groups that a node leads now. */
+    /** Returns the groups that a node currently leads. */
     public List<Integer> ledBy(ClusterMap.Node node) {
         return reports.get().leads().stream().filter(lead -> node.equals(lead.leader()))
                 .map(lead -> lead.group().id()).toList();
     }
 
-    /** Waits until the groups that a node leads are as they are to be. @return whether it came to that in time */
+    /** Waits until the groups that a node leads satisfy {@code desired}. Returns false on timeout. */
     public boolean await(ClusterMap.Node node, Predicate<List<Integer>> desired, long untilNanos)
             throws InterruptedException {
         return Polling.until(untilNanos, () -> desired.test(ledBy(node)));

@@ -7,13 +7,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Looks again and again whether a cluster has come to something. Functions. */
+/** Polls a cluster until a condition holds. Stateless. */
 public final class Polling {
     private static final int LOOK_MILLIS = 300;
 
     private Polling() {}
 
-    /** Returns whether it came to that in time. */
+    /** Returns false on timeout. */
     public static boolean until(long untilNanos, BooleanSupplier is) throws InterruptedException {
         while (!is.getAsBoolean()) {
             if (System.nanoTime() - untilNanos > 0) {
@@ -25,10 +25,10 @@ public final class Polling {
     }
 
     /**
-     * Waits until no group is left.
+     * Waits until {@code left} returns no groups.
      *
-     * @param progress is told which are, when that has changed
-     * @return whether it came to that in time
+     * @param progress receives the remaining groups whenever they change
+     * @return false on timeout
      */
     public static boolean forGroups(long untilNanos, Supplier<List<Integer>> left, Consumer<String> progress)
             throws InterruptedException {

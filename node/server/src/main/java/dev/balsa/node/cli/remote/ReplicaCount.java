@@ -27,10 +27,10 @@ public final class ReplicaCount {
     private final Reports reports;
     private final MetadataClient metadata;
 
-    /** Asks all nodes. */
+    /** Queries all nodes. */
     @FunctionalInterface
     public interface Reports {
-        /** @param questions further ones, to each node */
+        /** @param questions additional commands to send to each node */
         ClusterReport ask(List<List<String>> questions);
     }
 
@@ -49,7 +49,7 @@ public final class ReplicaCount {
         return Balance.policy(report).spread();
     }
 
-    /** The zones that nodes say they are in, by their ids. */
+    /** Returns the zone that each node reports, by node id. */
     public static Map<String, String> zones(ClusterReport report) {
         Map<String, String> zones = new TreeMap<>();
         report.answers().stream().filter(answer -> answer.report() != null)
@@ -57,35 +57,35 @@ public final class ReplicaCount {
         return zones;
     }
 
-    /** @throws UserError if it cannot be now */
+    /** @throws UserError if the change is currently impossible */
     private ClusterReport able(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = reports.ask(List.of(List.of("CONFIG", "GET", "backup-to", "feed-max-bytes")));
         if (next.replicas() % 2 == 0 && !next.isAll()) {
-            throw new UserError(next.replicas() + " replicas survive no more than " + (next.replicas() - 1)
-                    + " do: say an odd number, or 'all'");
+            throw new UserError(next.replicas() + " replicas tolerate no more failures than " + (next.replicas() - 1)
+                    + ": use an odd number, or 'all'");
         }
         GroupCount.requireCapacity(report.map().groups().size(), report.map().nodes().size(), next);
         for (ClusterReport.Answer answer : report.answers()) {
             String node = report.map().name(answer.node().id());
             if (answer.report() == null) {
-                throw new UserError(node + " does not answer, and its replicas may have to move: start it, or take it"
-                        + " out with 'balsa cluster remove'");
+                throw new UserError(node + " is not responding, and its replicas may have to move: start it, or remove"
+                        + " it with 'balsa cluster remove'");
             }
             if (!answer.report().has("zone")) {
-                throw new UserError(node + " runs an older version, which cannot follow: upgrade it first");
+                throw new UserError(node + " runs an older release, which cannot move replicas: upgrade it first");
             }
             NodeReport settings = answer.extraReport(0);
             boolean copies = !settings.text("backup-to").isEmpty()
                     || !List.of("", "0").contains(settings.text("feed-max-bytes"));
             if (copies && !next.isAll() && next.whole().isEmpty()) {
-                throw new UserError(node + " has 'backup-to' or 'feed-max-bytes' set, and these need a node with every"
-                        + " group. Say which one: balsa cluster replicas " + next.replicas() + " --full-replica NODE");
+                throw new UserError(node + " has 'backup-to' or 'feed-max-bytes' set, which requires a node with every"
+                        + " group. Choose one: balsa cluster replicas " + next.replicas() + " --full-replica NODE");
             }
         }
         ClusterSpec now = metadata.spec();
         if (!now.isDone() || new SlotRequests(this::report, access).left(report.map()) > 0) {
-            throw new UserError("groups or slots are moving now: wait for the end, or end it with"
-                    + " 'balsa cluster cancel'");
+            throw new UserError("resharding or a slot migration is in progress: wait until it has finished, or stop it"
+                    + " with 'balsa cluster cancel'");
         }
         return report;
     }
@@ -103,9 +103,10 @@ public final class ReplicaCount {
             Set<String> coming = new HashSet<>(group.members());
             coming.removeAll(before);
             if (!leaving.isEmpty() || !coming.isEmpty()) {
-                lines.add("group " + group.id() + (coming.isEmpty() ? "" : " would come to " + names(report, coming))
+                lines.add("group " + group.id() + (coming.isEmpty() ? ""
+                        : " would be added to " + names(report, coming))
                         + (coming.isEmpty() || leaving.isEmpty() ? "" : " and")
-                        + (leaving.isEmpty() ? "" : " would leave " + names(report, leaving)));
+                        + (leaving.isEmpty() ? "" : " would be removed from " + names(report, leaving)));
             }
         }
         if (!lines.isEmpty()) {
@@ -123,7 +124,7 @@ public final class ReplicaCount {
         return ids.stream().map(id -> report.map().name(id)).sorted().collect(Collectors.joining(", "));
     }
 
-    /** Stores the request. Returns false if it is in force already. */
+    /** Stores the request. Returns false if it is already in effect. */
     public boolean setDesired(PlacementPolicy.Spread next) throws IOException, InterruptedException {
         ClusterReport report = able(next);
         if (metadata.spec().policy().spread().equals(next) && notThere(report, next).isEmpty()) {
@@ -137,13 +138,13 @@ public final class ReplicaCount {
         return true;
     }
 
-    /** Waits until all replicas are where they belong. @return whether it came to that in time */
+    /** Waits until all replicas are in place. Returns false on timeout. */
     public boolean await(PlacementPolicy.Spread next, long untilNanos, Consumer<String> progress)
             throws InterruptedException {
         return Polling.forGroups(untilNanos, () -> notThere(report(), next), progress);
     }
 
-    /** The groups whose leaders do not have as many members as desired, or not those of the map. */
+    /** Returns the groups whose membership differs from the desired size or from the map. */
     private static List<Integer> notThere(ClusterReport report, PlacementPolicy.Spread desired) {
         int nodes = report.map().nodes().size();
         return report.leads().stream().filter(lead -> {

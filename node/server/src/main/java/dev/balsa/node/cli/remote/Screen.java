@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Where people look for a while: a terminal, on which each text takes the place of the one before, or a file or another
- * program, which gets one after the other as wide as they are.
+ * The output of commands that refresh. On a terminal each screen replaces the previous one. In a file or pipe the
+ * screens follow each other, with no limit on their width.
  */
 public final class Screen {
     private static final int COLUMNS = 80;
@@ -24,7 +24,7 @@ public final class Screen {
     private int rows = ANY;
     private boolean used;
 
-    @SuppressWarnings("SystemConsoleNull") // In a small runtime there is one for terminals only.
+    @SuppressWarnings("SystemConsoleNull") // A minimal runtime has a console only for terminals.
     public Screen(PrintWriter out) {
         Console console = System.console();
         this(out, console != null && console.isTerminal());
@@ -36,15 +36,15 @@ public final class Screen {
         this.terminal = terminal;
     }
 
-    /** How wide a line may be. */
+    /** Returns the maximum line width. */
     public int columns() {
         return columns;
     }
 
     /**
-     * Shows what there is, again and again.
+     * Shows the text repeatedly.
      *
-     * @param times how often; 0 = until somebody ends it
+     * @param times the number of screens, or 0 for no limit
      */
     public void watch(int seconds, int times, Supplier<String> text) throws InterruptedException {
         for (int i = 0; times == 0 || i < times; i++) {
@@ -54,12 +54,12 @@ public final class Screen {
             }
             show(text.get());
             if (out.checkError()) {
-                return; // Nobody reads any more.
+                return; // The reader has closed the pipe.
             }
         }
     }
 
-    /** Shows it once, below what is there. */
+    /** Prints the text once, without clearing the screen. */
     public void print(String text) {
         out.print(text);
         out.flush();
@@ -67,7 +67,7 @@ public final class Screen {
 
     void show(String text) {
         if (terminal) {
-            // Line over line, then the rest is emptied: nothing flickers.
+            // Overwrite line by line and then clear the rest, to avoid flicker.
             StringBuilder all = new StringBuilder(used ? "\033[H" : "\033[2J\033[H");
             text.lines().limit(rows - 1L).forEach(line -> all.append(line, 0, Math.min(line.length(), columns))
                     .append("\033[K\n"));
@@ -79,7 +79,7 @@ public final class Screen {
         out.flush();
     }
 
-    /** A window may change its size; only the terminal knows. */
+    /** Queries the terminal's size, which may change at any time. */
     private void measure() {
         if (!terminal) {
             return;
@@ -91,11 +91,11 @@ public final class Screen {
             Scanner said = new Scanner(stty.getInputStream(), StandardCharsets.US_ASCII);
             int high = said.nextInt();
             int wide = said.nextInt();
-            // One that does not know says 0.
+            // A terminal of unknown size reports 0.
             rows = high > 1 ? high : rows;
             columns = wide > 1 ? wide : columns;
         } catch (IOException | NoSuchElementException _) {
-            // As large as terminals are when nobody says anything.
+            // Keep the default size.
         }
     }
 }

@@ -27,19 +27,19 @@ public final class SlotRequests {
     private final Supplier<ClusterReport> reports;
     private final ConnectOptions access;
 
-    /** @param reports says anew who leads */
+    /** @param reports supplies a fresh report, to find the current leaders */
     public SlotRequests(Supplier<ClusterReport> reports, ConnectOptions access) {
         this.reports = reports;
         this.access = access;
     }
 
-    /** The slots by the groups that have them now, but for the target. */
+    /** Returns all groups except the target. */
     private static List<ClusterMap.Group> sources(ClusterMap map, int target) {
         ClusterMap.Group _ = LeaderPreference.group(map, target);
         return map.groups().stream().filter(group -> group.id() != target).toList();
     }
 
-    /** What an order would do, in one sentence for each group that has some of the slots. */
+    /** Describes what a request would do, in one sentence for each group that owns some of the slots. */
     public List<String> plan(BitSet slots, int target) throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         ClusterReport report = reports.get();
@@ -59,17 +59,18 @@ public final class SlotRequests {
         return lines;
     }
 
-    /** What {@link #cancel} would end, in one sentence for each order. */
+    /** Describes what {@link #cancel} would stop, in one sentence for each request. */
     public List<String> underWay() throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         for (ClusterMap.Group group : reports.get().map().groups()) {
             state(group).requests().forEach((target, slots) -> lines.add("group " + group.id() + " would keep "
-                    + slots.cardinality() + " slots that are to go to group " + target + ": " + Slots.text(slots)));
+                    + slots.cardinality() + " slots that are scheduled to move to group " + target + ": "
+                    + Slots.text(slots)));
         }
         return lines;
     }
 
-    /** Gives the order; returns how many slots are to move by now. */
+    /** Submits the request, and returns the number of slots to be moved. */
     public int give(BitSet slots, int target) throws IOException, InterruptedException {
         int ordered = 0;
         for (ClusterMap.Group group : sources(reports.get().map(), target)) {
@@ -80,7 +81,7 @@ public final class SlotRequests {
         return ordered;
     }
 
-    /** Ends all orders; a step that is under way ends as it would. */
+    /** Cancels all requests. A batch in progress completes normally. */
     public void cancel() throws IOException, InterruptedException {
         for (ClusterMap.Group group : reports.get().map().groups()) {
             ask(group, "CANCEL");
@@ -88,10 +89,10 @@ public final class SlotRequests {
     }
 
     /**
-     * Waits until nothing is to move any more, and the map says so.
+     * Waits until all migrations have finished and the map reflects them.
      *
-     * @param progress hears how many slots are left, when that has changed
-     * @return whether it came to that in time
+     * @param progress receives the number of remaining slots whenever it changes
+     * @return false on timeout
      */
     public boolean await(long untilNanos, Consumer<Integer> progress) throws IOException, InterruptedException {
         int told = -1;
@@ -118,7 +119,7 @@ public final class SlotRequests {
         }
     }
 
-    /** The slots that each group has now. */
+    /** Returns the slots that each group currently owns. */
     SortedMap<Integer, BitSet> held(ClusterMap map) throws IOException, InterruptedException {
         TreeMap<Integer, BitSet> held = new TreeMap<>();
         for (ClusterMap.Group group : map.groups()) {
@@ -127,7 +128,7 @@ public final class SlotRequests {
         return held;
     }
 
-    /** How many slots are still to go to another group. */
+    /** Returns the number of slots that remain to be moved. */
     int left(ClusterMap map) throws IOException, InterruptedException {
         int left = 0;
         for (ClusterMap.Group group : map.groups()) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A report as tables for people. Stateless. */
+/** Formats a cluster report as the tables of {@code balsa status}. Stateless. */
 public final class StatusTable {
     private StatusTable() {}
 
-    /** @param columns how wide it may be; what matters least is left out */
+    /** @param columns the maximum width; the least important columns are dropped to fit */
     public static String of(ClusterReport report, int columns) {
         TextTable nodes = new TextTable(text("NODE", 0), text("ID", 9), text("CLIENTS", 0), text("CLUSTER", 8),
                 text("STATE", 0), text("LEADS", 0), text("KEYS", 2), text("DATA", 1), text("RSS", 5), text("UPTIME", 3),
@@ -68,7 +68,7 @@ public final class StatusTable {
         String slots = slots(lead.group());
         NodeReport group = lead.report();
         if (group == null || lead.leader() == null) {
-            return new String[] {id, slots, "none", "", "", "", "", "", "", "", "no majority of its members answers"};
+            return new String[] {id, slots, "none", "", "", "", "", "", "", "", "no quorum of members is reachable"};
         }
         return new String[] {
             id, slots, name(report, lead.leader().id()), Long.toString(group.number("term")),
@@ -83,7 +83,7 @@ public final class StatusTable {
         return group.slots().stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(" "));
     }
 
-    /** How far each is behind its leader. */
+    /** Formats each follower's lag behind its leader. */
     static String followers(ClusterReport report, NodeReport group) {
         List<String> followers = new ArrayList<>();
         for (NodeReport follower : group.list("followers")) {

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * May a node stop? First it gets the cluster's only lease for that, from the log of the first group; what is found
- * out after that is still true when the answer is given, because nobody else has heard yes meanwhile. Used by one
- * thread.
+ * Decides whether a node may stop. It first acquires the cluster's single restart lease through the log of the metadata
+ * group, and then checks the replicas. The result stays valid because no other node is allowed to stop while the lease
+ * is held. Used by one thread.
  */
 public final class StopCheck {
     private static final int LEASE_MILLIS = 60_000;
@@ -34,7 +34,7 @@ public final class StopCheck {
         this.notes = notes;
     }
 
-    /** What BALSA LEASE replies; times are the log's. */
+    /** The reply of BALSA LEASE; all times are log time. */
     private record Lease(boolean granted, String holder, long since, long until, long now) {
         static Lease of(RespReply reply) throws IOException {
             if (reply instanceof RespReply.Array(List<RespReply> items) && items.size() == 5
@@ -45,13 +45,13 @@ public final class StopCheck {
                     && items.get(4) instanceof RespReply.Int(long now)) {
                 return new Lease(granted == 1, holder.text(), since, until, now);
             }
-            throw new IOException("an answer that was not expected: " + reply);
+            throw new IOException("unexpected reply to the restart lease request: " + reply);
         }
     }
 
     /**
-     * @param timeoutSeconds how long to ask again while the answer is no
-     * @return null: yes, and the node has a minute for it; else why not
+     * @param timeoutSeconds how long to retry while the answer is no
+     * @return null if the node may stop within the next minute, otherwise the reason why not
      */
     public @Nullable String ask(String name, int timeoutSeconds) throws IOException, InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
@@ -81,13 +81,14 @@ public final class StopCheck {
         if (lease != null && !lease.granted()) {
             report = reports.get();
             if (!isBack(report, lease)) {
-                return report.map().name(lease.holder()) + " was told " + (lease.now() - lease.since()) / 1000
-                        + " s ago that it may stop. Ask again when it is back and up to date, or in "
+                return report.map().name(lease.holder()) + " was granted the restart lease "
+                        + (lease.now() - lease.since()) / 1000
+                        + " s ago. Retry when it is back and up to date, or in "
                         + Math.max(1, (lease.until() - lease.now() + 999) / 1000) + " s";
             }
             lease = lease(node, LEASE_MILLIS, lease.since());
             if (lease != null && !lease.granted()) {
-                return report.map().name(lease.holder()) + " was just told that it may stop";
+                return report.map().name(lease.holder()) + " was just granted the restart lease";
             }
         }
         String objection = ReplicaHealth.objection(reports.get(), node);
@@ -97,7 +98,7 @@ public final class StopCheck {
         return objection;
     }
 
-    /** Whether the node that might stop has done so, and is there again with all data. */
+    /** Returns whether the lease holder has restarted and caught up. */
     private static boolean isBack(ClusterReport report, Lease lease) {
         for (ClusterReport.Answer answer : report.answers()) {
             if (answer.node().id().equals(lease.holder())) {
@@ -109,7 +110,7 @@ public final class StopCheck {
         return false;
     }
 
-    /** @return null: the first group is led by an older version, which keeps no lease */
+    /** @return null if the metadata group's leader runs an older release without restart leases */
     private @Nullable Lease lease(ClusterMap.Node node, int millis, long over)
             throws IOException, InterruptedException {
         try {
@@ -118,8 +119,8 @@ public final class StopCheck {
             if (!String.valueOf(e.getMessage()).startsWith("ERR unknown")) {
                 throw e;
             }
-            notes.accept("group 0 is led by an older version, which does not see to it that only one node"
-                    + " is told yes: stop one after the other.");
+            notes.accept("the leader of group 0 runs an older release without restart leases: make sure to stop only"
+                    + " one node at a time.");
             return null;
         }
     }

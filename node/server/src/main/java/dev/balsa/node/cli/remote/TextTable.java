@@ -3,11 +3,11 @@ package dev.balsa.node.cli.remote;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under headings. Where there is no room for all columns, those that matter least are left out. */
+/** A text table with a header row. If it is too wide, the least important columns are dropped. */
 final class TextTable {
     private static final String GAP = "  ";
 
-    /** @param spare 0 = it is always there; of others those with the highest number go first */
+    /** @param spare 0 if the column is always shown; otherwise columns with higher values are dropped first */
     record Column(String name, boolean number, int spare) {}
 
     private final List<Column> columns;
@@ -25,13 +25,13 @@ final class TextTable {
         return new Column(name, true, spare);
     }
 
-    /** @param cells as many as there are columns */
+    /** @param cells one for each column */
     TextTable row(String... cells) {
         rows.add(cells);
         return this;
     }
 
-    /** The table, a line feed behind each line. */
+    /** Renders the table, with a line feed after each line. */
     String in(int width) {
         List<Integer> shown = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {

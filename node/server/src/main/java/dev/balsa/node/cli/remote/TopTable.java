@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongBinaryOperator;
 
-/** A cluster at a glance: how much is asked, where it is served, what takes memory, what was slow, what happened. */
+/** Formats the screen of {@code balsa top}: load, nodes, groups, memory by key prefix, slow requests and events. */
 public final class TopTable {
-    /** What each node is asked beside its status. */
+    /** The commands sent to each node in addition to the status query. */
     public static final List<List<String>> QUESTIONS = List.of(List.of(InternalCommand.CONTAINER, "HISTORY", "600"),
             List.of(InternalCommand.CONTAINER, "KEYS", "100"), List.of(InternalCommand.CONTAINER, "SLOW", "5"),
             List.of(InternalCommand.CONTAINER, "EVENTS", "5"));
@@ -44,7 +44,7 @@ public final class TopTable {
         this.columns = columns;
     }
 
-    /** @param report with the answers to {@link #QUESTIONS} */
+    /** @param report includes the replies to {@link #QUESTIONS} */
     public static String of(ClusterReport report, int columns) {
         TopTable table = new TopTable(report, columns);
         table.metrics();
@@ -57,7 +57,7 @@ public final class TopTable {
     }
 
     private void metrics() {
-        text.append(report.healthy() ? "● well" : "✕ not well").append("  ")
+        text.append(report.healthy() ? "● healthy" : "✕ unhealthy").append("  ")
                 .append(many(report.map().nodes().size(), "node")).append(", ")
                 .append(many(report.map().groups().size(), "group")).append(", ")
                 .append(CLOCK.format(Instant.now().atZone(ZoneId.systemDefault()))).append("\n\n");
@@ -65,7 +65,7 @@ public final class TopTable {
         Map<Long, Long> micros = past("request-micros", Long::sum);
         micros.replaceAll((time, sum) -> sum / Math.max(1, requests.getOrDefault(time, 1L)));
         chart("requests/s", requests, String.format(Locale.ROOT, "%,d", last(requests)));
-        chart("for a request", micros, micros(last(micros)));
+        chart("mean latency", micros, micros(last(micros)));
         Map<Long, Long> used = past("used-bytes", Math::max);
         chart("memory", used, StatusTable.size(last(used)));
         Map<Long, Long> clients = past("clients", Long::sum);
@@ -86,7 +86,9 @@ public final class TopTable {
         text.append('\n');
     }
 
-    /** By time, over the nodes that tell of it; without the newest moment, of which not all have told. */
+    /**
+     * Returns a metric by time, combined over all nodes. Omits the newest point, which not all nodes have reported yet.
+     */
     private Map<Long, Long> past(String figure, LongBinaryOperator together) {
         TreeMap<Long, Long> sums = new TreeMap<>();
         for (ClusterReport.Answer answer : report.answers()) {
@@ -147,7 +149,7 @@ public final class TopTable {
             String id = Integer.toString(lead.group().id());
             String slots = StatusTable.slots(lead.group());
             if (group == null || lead.leader() == null) {
-                table.row(id, slots, "✕ none", "", "", "", "no majority of its members answers");
+                table.row(id, slots, "✕ none", "", "", "", "no quorum of members is reachable");
             } else {
                 table.row(id, slots, StatusTable.name(report, lead.leader().id()),
                         String.format(Locale.ROOT, "%,d", group.number("keys")),
@@ -207,7 +209,7 @@ public final class TopTable {
         }
     }
 
-    /** What nodes have told with the time first, the newest of all. */
+    /** Returns the newest rows from all nodes. Each row begins with its timestamp. */
     private List<List<?>> newest(int question) {
         List<List<?>> all = new ArrayList<>();
         for (int i = 0; i < report.answers().size(); i++) {
@@ -233,7 +235,7 @@ public final class TopTable {
                 micros / 1e3);
     }
 
-    /** Names are bytes of others: none of them moves a cursor. */
+    /** Replaces control characters, because clients choose the names and must not control the terminal. */
     private static String shown(Object text) {
         return String.valueOf(text).replaceAll("\\p{C}", "?");
     }

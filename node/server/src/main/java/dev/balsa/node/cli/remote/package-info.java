@@ -1,4 +1,4 @@
-/** What commands ask a running cluster, and how. */
+/** The queries and requests that commands send to a running cluster. */
 @NullMarked
 package dev.balsa.node.cli.remote;
 
