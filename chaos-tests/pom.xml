@@ -4,7 +4,7 @@
   <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>balsa-chaos-tests</artifactId>
   <name>Balsa Chaos Tests</name>
-  <description>The cluster judged from outside: real processes, real clients, faults.</description>
+  <description>Black-box tests of the cluster with real processes, real clients and injected faults.</description>
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-node</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>

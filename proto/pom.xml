@@ -4,7 +4,7 @@
   <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>balsa-proto</artifactId>
   <name>Balsa Proto</name>
-  <description>What two processes must agree on: RESP, slots, command specs, log entries, cluster map.</description>
+  <description>Formats shared between processes: RESP, slots, command specs, log entries, cluster map.</description>
   <properties><surefire.machine>${surefire.elsewhere}</surefire.machine></properties>
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

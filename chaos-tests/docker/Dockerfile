@@ -1,4 +1,4 @@
-# One image for nodes and the harness, of what `mvn -Dmaven.test.skip=true package` has built. The context is the repository.
+# One image for nodes and the harness, from the output of `mvn -Dmaven.test.skip=true package`. The build context is the repository root.
 FROM eclipse-temurin:25-jdk
 RUN apt-get update && apt-get install -y --no-install-recommends docker.io iproute2 iptables \
     && rm -rf /var/lib/apt/lists/*

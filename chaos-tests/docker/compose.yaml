@@ -1,4 +1,4 @@
-# Five nodes and the harness, a container each; see docs/testing.md.
+# Five nodes and the harness, one container each; see docs/development/chaos.md.
 name: balsa-chaos
 
 x-node: &node
@@ -8,7 +8,7 @@ x-node: &node
     dockerfile: chaos-tests/docker/Dockerfile
   # For iptables and tc within the container's own network namespace.
   cap_add: [NET_ADMIN]
-  # The harness starts what it has killed.
+  # The harness itself restarts the nodes that it kills.
   restart: "no"
 
 services:

@@ -4,7 +4,7 @@
   <parent><groupId>dev.balsa</groupId><artifactId>balsa</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>balsa-proxy-frontend</artifactId>
   <name>Balsa Frontend</name>
-  <description>Everything that faces a client: connections, routing, ordered replies, and the standalone proxy.</description>
+  <description>The client-facing layer: connections, routing, ordered replies, and the standalone proxy.</description>
 
   <properties><surefire.machine>${surefire.elsewhere}</surefire.machine></properties>
 

@@ -1,16 +1,16 @@
 ---
-# Copies everything as it is at one moment: ansible-playbook -i hosts deploy/ansible/backup.yml -e balsa_backup_to=/backups/prod
+# Takes a consistent backup of all data: ansible-playbook -i hosts deploy/ansible/backup.yml -e balsa_backup_to=/backups/prod
 - name: Back up
   hosts: balsa[0]
   become: true
   tasks:
-    - name: Say where to
+    - name: Check that a destination is set
       ansible.builtin.assert:
         that: balsa_backup_to | default('') | length > 0
-        fail_msg: "say where to: -e balsa_backup_to=/backups/prod, a folder of {{ inventory_hostname }}, or s3://bucket/name"
+        fail_msg: "set the destination: -e balsa_backup_to=/backups/prod, a directory on {{ inventory_hostname }}, or s3://bucket/name"
         quiet: true
 
-    - name: Copy everything
+    - name: Take the backup
       ansible.builtin.include_role:
         name: balsa
         tasks_from: tool

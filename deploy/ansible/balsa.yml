@@ -1,5 +1,5 @@
 ---
-# Forms a cluster of the hosts in group balsa, changes it and upgrades it: ansible-playbook -i hosts deploy/ansible/balsa.yml
+# Creates, reconfigures or upgrades a cluster of the hosts in group balsa: ansible-playbook -i hosts deploy/ansible/balsa.yml
 - name: Balsa
   hosts: balsa
   become: true

@@ -1,16 +1,16 @@
 ---
-# Brings back a moment into the running cluster: ansible-playbook -i hosts deploy/ansible/restore.yml -e balsa_backup_to=/backups/prod
+# Restores a point in time into the running cluster: ansible-playbook -i hosts deploy/ansible/restore.yml -e balsa_backup_to=/backups/prod
 - name: Restore
   hosts: balsa[0]
   become: true
   tasks:
-    - name: Say where from
+    - name: Check that the backup location is set
       ansible.builtin.assert:
         that: balsa_backup_to | default('') | length > 0
-        fail_msg: "say where backups lie: -e balsa_backup_to=/backups/prod, a folder of {{ inventory_hostname }}, or s3://bucket/name"
+        fail_msg: "set the backup location: -e balsa_backup_to=/backups/prod, a directory on {{ inventory_hostname }}, or s3://bucket/name"
         quiet: true
 
-    - name: Bring it back
+    - name: Restore the backup
       ansible.builtin.include_role:
         name: balsa
         tasks_from: tool

@@ -1,4 +1,4 @@
-# Three nodes for a first look with containers, on this machine alone; README.md beside this says more.
+# A three-node trial cluster on one machine; see README.md in this directory.
 name: balsa
 
 x-node: &node
@@ -11,7 +11,7 @@ x-node: &node
   mem_limit: ${BALSA_MEMORY:-1g}
   environment:
     BALSA_CLUSTER_MEMBERS: node1,node2,node3
-    BALSA_REQUIREPASS: ${BALSA_PASSWORD:?say a password, such as BALSA_PASSWORD=secret}
+    BALSA_REQUIREPASS: ${BALSA_PASSWORD:?set a password, such as BALSA_PASSWORD=secret}
 
 services:
   node1:

@@ -1,5 +1,5 @@
-# For a Prometheus beside `balsa up`: prometheus --config.file=deploy/observe/prometheus.yml
-# Elsewhere: the nodes' http-port, and with passwords a user who may run INFO.
+# Scrapes a local `balsa up`: prometheus --config.file=deploy/observe/prometheus.yml
+# For other deployments, list the nodes' http-port. If passwords are set, add a user with permission to run INFO.
 global:
   scrape_interval: 15s
 rule_files: [alerts.yaml]

@@ -1,9 +1,9 @@
-# Each alert once when it must come, and none when all is well: promtool test rules deploy/test/alerts.yaml
+# Checks that each alert fires when it should, and that none fires on a healthy cluster: promtool test rules deploy/test/alerts.yaml
 rule_files: [../helm/balsa/files/alerts.yaml]
 evaluation_interval: 1m
 
 tests:
-  - name: all is well
+  - name: healthy cluster
     interval: 1m
     input_series:
       - {series: 'up{job="balsa-nodes", instance="a"}', values: 1x60}
@@ -33,7 +33,7 @@ tests:
     promql_expr_test:
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 60m, exp_samples: []}
 
-  - name: all is ill
+  - name: unhealthy cluster
     interval: 1m
     input_series:
       - {series: 'up{job="balsa-nodes", instance="c"}', values: 0x60}

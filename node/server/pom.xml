@@ -11,7 +11,7 @@
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-frontend</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-raft-jraft</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- The JDK's HTTP client serves the SDK, so its own clients stay out. -->
+    <!-- The AWS SDK uses the JDK's HTTP client, so its other clients are excluded. -->
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
@@ -37,7 +37,7 @@
   </dependencies>
 
   <build>
-    <!-- The launcher and the packages find the build of the whole node there. -->
+    <!-- The launcher and the packages expect the node's build output in this directory. -->
     <directory>${project.basedir}/../target</directory>
     <plugins>
       <plugin>

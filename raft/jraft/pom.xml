@@ -6,7 +6,7 @@
   <name>Balsa Raft on JRaft</name>
   <description>The Raft API on a patched SOFAJRaft: membership, snapshots, read rounds and transport.</description>
 
-  <!-- These tests mostly wait for election timeouts, and end before the optimising compiler pays. -->
+  <!-- These tests mostly wait for election timeouts, and end before the optimising compiler pays off. -->
   <properties>
     <surefire.forks>3</surefire.forks>
     <surefire.machine>-XX:TieredStopAtLevel=1</surefire.machine>

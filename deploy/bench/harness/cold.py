@@ -1,4 +1,4 @@
-"""The first moments: new servers for each run, and the first commands that they ever get."""
+"""Cold-start benchmark: measures the first commands of newly started servers."""
 
 import time
 from argparse import Namespace
@@ -9,7 +9,7 @@ from harness import compare
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """Rows as those of `compare`, and how long a start took."""
+    """Returns rows in the format of `compare`, with the start time added."""
     rows = []
     for scenario in ["a", "b"] if given.scenario == "all" else [given.scenario]:
         for command in given.commands:
@@ -44,8 +44,8 @@ def point(given: Namespace, directory: Path, scenario: str, command: str, pipeli
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
-    """How long the starts took."""
+    """Prints the median start times."""
     for side in "redis", "balsa":
         seconds = sorted(run["start_seconds"] for row in rows for run in row[f"{side}_runs"])
         if seconds:
-            print(f"From the start to the first answer, {side}: {seconds[len(seconds) // 2]:.1f} s in the median of {len(seconds)}", file=out)
+            print(f"Time from start to first reply, {side}: {seconds[len(seconds) // 2]:.1f} s (median of {len(seconds)})", file=out)

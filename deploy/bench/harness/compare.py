@@ -1,4 +1,4 @@
-"""Speed: redis-benchmark against both sides in turn."""
+"""Throughput benchmark: runs redis-benchmark against both sides in turn."""
 
 import csv
 import io
@@ -15,19 +15,19 @@ from harness.resp import Client
 from harness.targets import BalsaCluster, BalsaServer, RedisTarget, Target
 
 RUN_SECONDS_MAX = 900
-# A server that spends less of its time on it is warm.
+# A server is warm once JIT compilation takes less than this share of its CPU time.
 COMPILING_SHARE = 0.05
-# A transaction is seven commands and two round trips, and a Python program asks for it.
+# A transaction is seven commands and two round trips, and its load generator is written in Python.
 TRANSACTIONS_FEWER_BY = 4
 TITLES = {
     "a": "a: one process",
     "b": "b: three replicas, leader's port",
-    "b-front": "b: three replicas, front",
+    "b-front": "b: three replicas, proxy",
 }
 
 
 def run(given, directory, out):
-    """All rows: a list of dictionaries, one for each scenario, command and pipeline."""
+    """Returns a row, as a dictionary, for each scenario, command and pipeline."""
     rows = []
     for scenario in ["a", "b"] if given.scenario == "all" else [given.scenario]:
         with ExitStack() as stack:
@@ -53,13 +53,13 @@ def peers(given: Namespace) -> dict[str, str]:
 
 
 def sides(given: Namespace, where: Path, scenario: str) -> list[Target]:
-    """What Balsa is compared with, Valkey if it was asked for, and Balsa."""
+    """Returns the baseline, Valkey if requested, and Balsa."""
     valkey = [RedisTarget(where, 0 if scenario == "a" else 2, name="valkey", program=given.valkey)] if given.valkey else []
     return [first_side(given, where, scenario), *valkey, other_side(given, where, scenario)]
 
 
 def fill(given: Namespace, targets: list[Target], out: TextIO) -> None:
-    # Transactions write keys of their own.
+    # Transactions write their own keys.
     for target in [] if given.commands == ["transaction"] else targets:
         print(f"Filling {target.name} with {given.keys:,} keys ...", file=out, flush=True)
         with Client(target.load_port(), timeout=120) as client:
@@ -67,14 +67,14 @@ def fill(given: Namespace, targets: list[Target], out: TextIO) -> None:
 
 
 def configure(target: Target, lines: list[str]) -> None:
-    """A front passes CONFIG SET on to every node."""
+    """Applies directives with CONFIG SET, which a proxy forwards to every node."""
     with Client(target.front_port()) as client:
         for line in lines:
             client.call("CONFIG", "SET", *line.split(maxsplit=1))
 
 
 def first_side(given, where, scenario):
-    """What Balsa is compared with: Redis, another build of Balsa, or a cluster with another number of groups."""
+    """Returns the baseline: Redis, another build of Balsa, or a cluster with another number of groups."""
     if given.against_groups:
         name = f"groups-{given.against_groups}"
         return BalsaCluster(where, (given.against or given.balsa).resolve(), groups=given.against_groups, name=name)
@@ -96,7 +96,7 @@ def balsa_side(given, where, scenario, launcher, name):
 
 
 def warm_up(given: Namespace, ports: list[tuple[Target, int]], out: TextIO) -> None:
-    """A JVM compiles what it runs often, so each server is loaded until it does so no more."""
+    """Loads each server until JIT compilation has subsided."""
     print("Warming up ...", file=out, flush=True)
     for target, port in ports:
         deadline = time.monotonic() + given.warm_seconds * len(target.names())
@@ -111,14 +111,14 @@ def warm_up(given: Namespace, ports: list[tuple[Target, int]], out: TextIO) -> N
 
 
 def asked(given, command, pipeline):
-    """How many commands, or transactions, a run is."""
+    """Returns the number of commands or transactions in a run."""
     if command == "transaction":
         return max(1, given.requests // TRANSACTIONS_FEWER_BY)
     return given.requests * (1 if pipeline == 1 else 5)
 
 
 def point(given, targets, scenario, command, pipeline, out):
-    """Alternates between the sides; a row for each way to reach Balsa."""
+    """Alternates between the sides and returns a row for each Balsa endpoint."""
     requests = asked(given, command, pipeline)
     redis, *valkey, balsa = targets
     ways = {scenario + way: (balsa, port) for way, port in balsa.ways().items()}
@@ -150,13 +150,13 @@ def point(given, targets, scenario, command, pipeline, out):
 
 
 def progress(text, out):
-    """One line that is written over, where somebody watches."""
+    """Overwrites the progress line if the output is a terminal."""
     if out.isatty():
         print(f"{text:<70}", end="\r", file=out, flush=True)
 
 
 def measured(given, target, port, command, pipeline, requests):
-    """One run, with what the servers used for it."""
+    """Performs one run and records the servers' resource usage."""
     before = target.usage()
     start = time.monotonic()
     result = load(given, port, command, pipeline, requests)
@@ -191,12 +191,12 @@ def benchmark_words(given: Namespace, port: int, pipeline: int, requests: int, d
 
 
 def run_benchmark(given, port, pipeline, requests, distinct, what):
-    """Runs redis-benchmark once with a test or a command of ours."""
+    """Runs redis-benchmark once with a built-in test or a custom command."""
     words = benchmark_words(given, port, pipeline, requests, distinct) + ["--csv", "--precision", "3"] + what
     try:
         done = subprocess.run(words, capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
     except subprocess.TimeoutExpired:
-        return {"error": f"{' '.join(words)} did not end within {RUN_SECONDS_MAX} s"}
+        return {"error": f"{' '.join(words)} did not finish within {RUN_SECONDS_MAX} s"}
     for row in csv.DictReader(io.StringIO(done.stdout[max(0, done.stdout.find('"test"')):])):
         if done.returncode == 0 and row.get("rps"):
             return {"per_second": float(row["rps"]), "p50_millis": float(row["p50_latency_ms"]),
@@ -208,6 +208,6 @@ def run_benchmark(given, port, pipeline, requests, distinct, what):
 def medians(runs):
     keys = [key for key, value in runs[0].items() if isinstance(value, (int, float))]
     middle = {key: statistics.median(run[key] for run in runs) for key in keys}
-    # The worst of all is the worst of all.
+    # The worst latency is the maximum over all runs, not the median.
     middle["max_millis"] = max(run["max_millis"] for run in runs)
     return middle

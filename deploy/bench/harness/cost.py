@@ -1,4 +1,4 @@
-"""What a directive costs, to a percent or two: finer than two JVMs differ, so each of two equal servers has it in turn, while both are loaded."""
+"""Measures the overhead of a directive to 1-2 %. Two JVMs differ by more, so two identical servers run under load and get the directive in turn."""
 
 import math
 import statistics
@@ -21,7 +21,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     with (compare.balsa_side(given, directory, scenario, given.balsa, "first") as first,
           compare.balsa_side(given, directory, scenario, given.balsa, "second") as second):
         for target in first, second:
-            # One snapshot more or less would be a percent.
+            # A single snapshot would change the result by one percent.
             compare.configure(target, ["snapshot-log-bytes 4gb"])
         compare.fill(given, [first, second], out)
         compare.warm_up(given, [(target, target.front_port()) for target in (first, second)], out)
@@ -41,10 +41,10 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
     with Client(changed.front_port()) as client:
         before = client.call("CONFIG", "GET", name)
     if not before:
-        raise TargetError(f"there is no directive {name}")
+        raise TargetError(f"unknown directive {name}")
     compare.configure(changed, [f"{name} {value.replace('DIR', str(changed.directory / name))}"])
     requests = compare.asked(given, command, pipeline)
-    # What it does once is not what it costs: a first copy, buffers that fill, code that is compiled.
+    # Excludes one-time costs: the first backup, filling buffers, JIT compilation.
     time.sleep(1)
     ports = [changed.front_port(), plain.front_port()]
 
@@ -54,7 +54,7 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
             raise TargetError(one["error"])
         return one
 
-    # Both at once: a machine's speed changes by a tenth from second to second.
+    # Both servers are loaded simultaneously, because a machine's speed varies by 10 % from second to second.
     with ThreadPoolExecutor(len(ports)) as both:
         for _ in range(given.rounds):
             list(both.map(load, ports))
@@ -69,6 +69,6 @@ def half(given: Namespace, changed: Target, plain: Target, line: str, command: s
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
     line = "{:<34}{:<5}{:>5}{:>14}{:>8}{:>8}"
-    print("\n" + line.format("with, as a ratio to without", "cmd", "pipe", "commands /s", "p99", "CPU"), file=out)
+    print("\n" + line.format("directive (ratio with / without)", "cmd", "pipe", "commands /s", "p99", "CPU"), file=out)
     for row in rows:
         print(line.format(row["directive"], row["command"].upper(), row["pipeline"], *(f"{row[key]:.3f}" for key in RATIOS)), file=out)

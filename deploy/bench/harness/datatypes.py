@@ -1,4 +1,4 @@
-"""Data types: one command after the other against one Balsa process and one redis-server, in turn."""
+"""Data type benchmark: runs each command against one Balsa process and one redis-server, in turn."""
 
 import math
 import random
@@ -12,14 +12,14 @@ from harness.targets import RedisTarget
 WARM_UP_COMMANDS = 500_000
 BATCH = 500
 FIRST_COMMANDS = 2_000
-WARM_UP_SECONDS = {"redis": 0.5, "balsa": 4.0}  # a JVM compiles what has run ten thousand times
+WARM_UP_SECONDS = {"redis": 0.5, "balsa": 4.0}  # the JVM compiles a method after about ten thousand calls
 SMALL, LARGE = 10_000, 1_000_000
-RANDOM = "__rand_int__"  # redis-benchmark puts a number of twelve digits below -r there
+RANDOM = "__rand_int__"  # redis-benchmark substitutes a twelve-digit number below -r
 
 
 class Case:
-    """A command, what it needs to be there, and out of how many numbers redis-benchmark picks one. A slow one
-    takes so long that pipelines change nothing, and is measured without."""
+    """A command, the data it needs, and the range of redis-benchmark's random numbers. A slow command gains
+    nothing from pipelining and is measured without it."""
 
     def __init__(self, name, words, load=(), distinct=SMALL, drains=None, slow=False):
         self.name = name
@@ -35,7 +35,7 @@ def member(i):
 
 
 def groups(head, items, size=20):
-    """Commands of some items each."""
+    """Yields commands of up to `size` items each."""
     for first in range(0, len(items), size):
         words = list(head)
         for item in items[first:first + size]:
@@ -71,7 +71,7 @@ def cases(value_bytes):
         Case("RPOP", "RPOP drained", drains=lambda n: groups(["RPUSH", "drained"], [(value,)] * n)),
         Case("HSET", f"HSET hash field:{RANDOM} {value}"),
         Case("HGET", f"HGET hash field:{RANDOM}"),
-        # Out of so many that hardly one is there: Redis writes nothing to disk for a member that is.
+        # The range is large so that nearly every member is new: Redis does not log an SADD of an existing member.
         Case("SADD", f"SADD set:growing member:{RANDOM}", distinct=1_000_000_000),
         Case("SISMEMBER", f"SISMEMBER set:a member:{RANDOM}", set_of("set:a", 0)),
         Case("ZADD", f"ZADD zset {RANDOM} member:{RANDOM}", scored("zset", SMALL)),
@@ -119,7 +119,7 @@ def run(given, known, directory, out):
 
 
 def send(port, commands):
-    """Sends commands, some at once, and reads what they answer."""
+    """Sends commands in pipelined batches and checks the replies."""
     with Client(port, timeout=120) as client:
         batch = []
         for words in commands:
@@ -144,7 +144,7 @@ def point(given, redis, balsa, case, pipeline, out):
     sides = {"redis": redis, "balsa": balsa}
     rate = {}
     for side, target in sides.items():
-        # Twice: by the first run's speed, the second one's length.
+        # Two runs: the throughput of the first determines the length of the second.
         for count in (FIRST_COMMANDS // (20 if case.slow else 1), None):
             requests = count or max(100, int(rate[side] * WARM_UP_SECONDS[side]))
             one = once(given, target, case, pipeline, requests)

@@ -1,4 +1,4 @@
-"""What a cluster costs that nobody talks to: shares of a core by process and by thread."""
+"""Measures the CPU usage of an idle cluster, by process and by thread."""
 
 import os
 import re
@@ -7,7 +7,7 @@ import time
 from harness import procfs
 from harness.targets import BalsaCluster
 
-# Thread groups, as comm shows them (15 characters, numbers taken out), and what they are.
+# Thread name patterns, as in /proc's comm (15 characters, numbers removed), and their labels.
 KINDS = [
     (r"C\d? ?CompilerThre", "JIT compiler"),
     (r"raft-rpc", "Raft transport"),
@@ -21,7 +21,7 @@ KINDS = [
 
 
 def run(given, directory, out):
-    """Starts a cluster, leaves it alone, and measures; one result for each window."""
+    """Starts a cluster, leaves it idle, and returns a result for each window."""
     target = BalsaCluster(directory, given.balsa, nodes=given.nodes, groups=given.groups)
     with target:
         started = time.monotonic()
@@ -29,7 +29,7 @@ def run(given, directory, out):
         for settle in given.settle:
             wait = started + settle - time.monotonic()
             if wait > 0:
-                print(f"... idle for {settle} s, then {given.idle_seconds} s are measured", file=out, flush=True)
+                print(f"... idle for {settle} s, then measuring for {given.idle_seconds} s", file=out, flush=True)
                 time.sleep(wait)
             results.append(_window(target, settle, given.idle_seconds))
             print(f"... {results[-1]['percent']:.2f} % of a core, load average {os.getloadavg()[0]:.1f}", file=out, flush=True)
@@ -65,7 +65,7 @@ def _kind(thread):
 
 
 def table(results, given, out):
-    title = f"{given.nodes} nodes, groups: {given.groups}, idle; % of one core, and times a second that a thread was woken or put off"
+    title = f"{given.nodes} nodes, groups: {given.groups}, idle; % of one core, and context switches per second"
     print(f"\n{title}", file=out)
     heads = [f"{row['settle_seconds']}..{row['settle_seconds'] + row['seconds']} s" for row in results]
     for part in ("processes", "kinds"):

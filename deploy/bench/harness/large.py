@@ -1,4 +1,4 @@
-"""Ten times more: many keys, huge collections, long values and many clients, on one server after the other."""
+"""Scale benchmark: many keys, huge collections, long values and many clients, on one server at a time."""
 
 import shutil
 import subprocess
@@ -19,12 +19,12 @@ LONG_REQUESTS = 2_000
 CONNECTIONS = 10_000
 BUSY = 1_000
 ARRIVALS = 3_000
-# Of run_elements' structures, those that grow to one large value.
+# The structures of run_elements that grow into a single large value.
 COLLECTIONS = ("member of a sorted set (16 bytes)", "member of a set (16 bytes)", "element of a list (16 bytes)")
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """Rows of a name and a figure for each side."""
+    """Rows of a name and a value for each side."""
     figures: dict[str, dict[str, float]] = {}
     for target in compare.sides(given, directory, "a"):
         with target:
@@ -36,23 +36,23 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
 
 
 def measure(given: Namespace, target: Target):
-    """Names and figures, as they come."""
+    """Yields the name and value of each measurement."""
     empty = target.rss_bytes()
     with Client(target.load_port(), timeout=600) as client:
         yield "keys: seconds to fill", seconds(lambda: client.fill(given.keys, VALUE_BYTES))
-        # Redis rewrites its log by itself: meanwhile it has a second process, and takes no snapshot.
+        # Redis rewrites its AOF automatically. During a rewrite it has a child process and cannot take a snapshot.
         wait(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled")
-        yield "keys: used_memory, bytes a key", memory.used_memory(client) / given.keys
-        yield "keys: resident, bytes a key", (target.rss_bytes() - empty) / given.keys
+        yield "keys: used_memory, bytes per key", memory.used_memory(client) / given.keys
+        yield "keys: resident, bytes per key", (target.rss_bytes() - empty) / given.keys
         took, worst = watched(target, lambda: snapshot(client))
-        yield "keys: seconds of a snapshot", took
-        yield "keys: worst reply meanwhile, ms", worst
-        # So that Redis, too, begins with a dump.
+        yield "keys: seconds to take a snapshot", took
+        yield "keys: max latency during the snapshot, ms", worst
+        # Makes Redis, like Balsa, restart from a snapshot.
         if isinstance(target, RedisTarget):
             client.call("BGREWRITEAOF")
             wait(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled")
     target.stop()
-    yield "keys: seconds of a restart", seconds(target.start)
+    yield "keys: seconds to restart", seconds(target.start)
     with Client(target.load_port(), timeout=600) as client:
         if client.call("DBSIZE") < given.keys:
             raise ValueError("keys are missing after the restart")
@@ -60,11 +60,11 @@ def measure(given: Namespace, target: Target):
     if given.large == "keys":
         return
     yield from collections(given, target)
-    yield f"SET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "set", 10, LONG_REQUESTS, LONG_BYTES)
-    yield f"GET of 1 MB a second ({LONG_REQUESTS:,})", rate(target, "get", 10, LONG_REQUESTS, LONG_BYTES)
-    yield f"SET a second, {CONNECTIONS:,} connections", rate(target, "set", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
-    yield f"GET a second, {CONNECTIONS:,} connections", rate(target, "get", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
-    yield f"new connections a second, beside {BUSY:,} busy ones", arrivals(target)
+    yield f"SET of 1 MB per second ({LONG_REQUESTS:,})", rate(target, "set", 10, LONG_REQUESTS, LONG_BYTES)
+    yield f"GET of 1 MB per second ({LONG_REQUESTS:,})", rate(target, "get", 10, LONG_REQUESTS, LONG_BYTES)
+    yield f"SET per second, {CONNECTIONS:,} connections", rate(target, "set", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
+    yield f"GET per second, {CONNECTIONS:,} connections", rate(target, "get", CONNECTIONS, 20 * CONNECTIONS, VALUE_BYTES)
+    yield f"new connections per second, with {BUSY:,} busy ones", arrivals(target)
 
 
 def arrivals(target: Target) -> float:
@@ -88,7 +88,7 @@ def collections(given: Namespace, target: Target):
                 yield f"{name}: seconds to fill", seconds(lambda: send(target.load_port(), fill()))
                 yield f"{name}: used_memory, bytes", (memory.used_memory(client) - before) / count
                 key = client.call("RANDOMKEY")
-                yield f"{name}: worst reply at UNLINK, ms", watched(target, lambda: client.call("UNLINK", key))[1]
+                yield f"{name}: max latency at UNLINK, ms", watched(target, lambda: client.call("UNLINK", key))[1]
 
 
 def seconds(work) -> float:
@@ -98,7 +98,7 @@ def seconds(work) -> float:
 
 
 def watched(target: Target, work) -> tuple[float, float]:
-    """How long it took, and the longest that another client waited meanwhile and in the second after it."""
+    """Returns the duration of the work, and another client's maximum latency during it and the second after it."""
     probe = Probe(target.load_port())
     probe.start()
     took = seconds(work)
@@ -111,7 +111,7 @@ def watched(target: Target, work) -> tuple[float, float]:
 
 
 def settled(client: Client) -> int:
-    """used_memory, as soon as it falls no more: what was removed is freed little by little."""
+    """Returns used_memory once it stops falling; deleted data is freed incrementally."""
     before, now = 0, memory.used_memory(client)
     while now != before:
         time.sleep(0.5)
@@ -130,7 +130,7 @@ def wait(client: Client, *fields: str) -> None:
 
 
 def rate(target: Target, command: str, clients: int, requests: int, value_bytes: int, *more: str) -> float:
-    """Commands a second, by redis-benchmark."""
+    """Returns commands per second, measured by redis-benchmark."""
     said = subprocess.run(
         ["redis-benchmark", "-h", "127.0.0.1", "-p", str(target.load_port()), "-c", str(clients), "-n", str(requests), "-r", "100",
          "-d", str(value_bytes), "-t", command, "--csv", *more], capture_output=True, text=True, check=True).stdout

@@ -1,4 +1,4 @@
-"""What this machine is, where its disk is, and whether it is quiet."""
+"""Describes the machine, finds a directory on a disk, and checks that the machine is idle."""
 
 import os
 import platform
@@ -13,11 +13,11 @@ RAM_DISKS = {"tmpfs", "ramfs", "devtmpfs"}
 
 
 class MachineError(Exception):
-    """Something about this machine that makes measuring pointless; the text says what to do."""
+    """The machine is unsuitable for measuring; the message gives the remedy."""
 
 
 def disk_directory(wanted, root):
-    """A directory on a disk: fsync on a RAM disk costs nothing, so nothing would be compared."""
+    """Returns a directory on a disk. On a RAM disk, fsync is free and the comparison meaningless."""
     if wanted is not None:
         wanted.mkdir(parents=True, exist_ok=True)
         if filesystem(wanted) in RAM_DISKS:
@@ -43,7 +43,7 @@ def filesystem(path):
 
 
 def facts(where, given):
-    """Everything a reader needs to judge the numbers."""
+    """Returns the context needed to interpret the results."""
     return {
         "cpu": _cpu(),
         "cores": os.cpu_count(),
@@ -62,7 +62,7 @@ def facts(where, given):
 
 
 def wait_for_quiet(seconds, out):
-    """Waits until the machine is idle enough to measure, but not for ever. Returns the load average then."""
+    """Waits, with a timeout, until the machine is idle enough to measure. Returns the final load average."""
     deadline = time.monotonic() + seconds
     told = False
     while os.getloadavg()[0] >= QUIET_LOAD and time.monotonic() < deadline:
@@ -74,22 +74,22 @@ def wait_for_quiet(seconds, out):
     load = os.getloadavg()[0]
     if load >= QUIET_LOAD:
         print(f"WARNING: the load average is {load:.1f}. Other work takes CPU and disk from both servers: "
-              "trust ratios a little and absolute numbers not at all.", file=out, flush=True)
+              "ratios are approximate and absolute numbers unreliable.", file=out, flush=True)
     return load
 
 
 def ticks() -> tuple[int, int]:
-    """Since the start of this machine: how long its cores worked, and how long they would have, had the host let them."""
+    """Returns the busy and the stolen CPU ticks since boot."""
     user, nice, system, _, _, interrupts, soft_interrupts, stolen = map(int, Path("/proc/stat").read_text().split()[1:9])
     return user + nice + system + interrupts + soft_interrupts, stolen
 
 
 def stolen_share(before: tuple[int, int], out: TextIO) -> float:
-    """Of the time that a virtual machine wanted since then, how much went to others on its host."""
+    """Returns the share of CPU time that the hypervisor has stolen since `before`."""
     worked, stolen = (now - then for now, then in zip(ticks(), before))
     share = stolen / max(1, worked + stolen)
     if share >= STOLEN_SHARE_MAX:
-        print(f"WARNING: the host gave {share:.0%} of this machine's time to others. That costs most where threads wake each other: "
+        print(f"WARNING: CPU steal time was {share:.0%}. This mostly affects workloads whose threads wake each other: "
               "measure again.", file=out)
     return share
 

@@ -1,4 +1,4 @@
-"""Memory: how much a key costs, by the server's own count and by the operating system's."""
+"""Memory benchmark: bytes per key, as reported by the server and by the operating system."""
 
 import random
 from contextlib import ExitStack
@@ -46,7 +46,7 @@ def measure(target, keys, value_bytes):
 
 
 def elements(count):
-    """What is filled with how many elements each, by name: commands as they are sent."""
+    """Maps each structure's name to its element count and a generator of the commands that fill it."""
     def random_scores():
         chance = random.Random(1)
         return groups(["ZADD", "zset"], [(chance.randrange(count), member16(i)) for i in range(count)])
@@ -74,7 +74,7 @@ def member16(i):
 
 
 def run_elements(given, directory, out):
-    """Rows, one for each structure: used_memory per element, of one server of each side after the other."""
+    """Rows, one for each structure: used_memory per element, measured on each side in turn."""
     count = max(5, given.keys // 5)
     rows = [{"element": name, "elements": number, "error": None} for name, (number, _) in elements(count).items()]
     where = directory / "elements"

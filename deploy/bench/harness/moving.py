@@ -1,4 +1,4 @@
-"""Slots move to and fro while their group is written to: how long clients wait, those of the slots and the others, beside Valkey 9."""
+"""Migrates slots back and forth under write load, and measures client latency on the migrating and the other slots, compared with Valkey 9."""
 
 import binascii
 import os
@@ -17,7 +17,7 @@ from harness.targets import BalsaCluster, RedisTarget, Target, TargetError, free
 TICK_SECONDS = 0.005
 BATCHES = 100
 SLOTS = 16_384
-# The first group, or primary, has the slots up to 8191; a sixteenth of them moves.
+# Group 0, or the first primary, owns the slots up to 8191; a sixteenth of them moves.
 SOURCE_SLOTS = SLOTS // 2
 MOVING_SLOTS = SOURCE_SLOTS // 16
 MOVING_BYTES = 48 << 20
@@ -54,7 +54,7 @@ class ValkeyCluster(RedisTarget):
                     until(lambda: client.info("replication").get("master_link_status") == "up", "Valkey's replica")
 
     def move(self, target: int) -> tuple[float, bool]:
-        """Seconds until the source has given the slots up, and whether it has."""
+        """Returns the seconds until the source has released the slots, and whether the migration succeeded."""
         with Client(self.ports[1 - target], timeout=MOVE_SECONDS_MAX) as client:
             known = {job[b"name"] for job in jobs(client)}
             begun = time.monotonic()
@@ -68,10 +68,10 @@ class ValkeyCluster(RedisTarget):
 
 
 class BalsaGroups(BalsaCluster):
-    """Two groups; the order is the one that `balsa cluster move` gives."""
+    """Two groups; sends the same migration request as `balsa cluster move`."""
 
     def move(self, target: int) -> tuple[float, bool]:
-        """Seconds from the beginning of the copy until the source has given the slots up."""
+        """Returns the seconds from the start of the copy until the source has released the slots."""
         with Client(self.load_port() + 100, timeout=MOVE_SECONDS_MAX) as client:
             def slots(group: int, *words: Any) -> Any:
                 return client.call("BALSA", "GROUP", group, "BALSA", "SLOTS", *words)
@@ -92,18 +92,18 @@ def until(done: Callable[[], bool], what: str) -> None:
     deadline = time.monotonic() + MOVE_SECONDS_MAX
     while not done():
         if time.monotonic() > deadline:
-            raise TargetError(f"{what} is not there after {MOVE_SECONDS_MAX} s")
+            raise TargetError(f"timed out waiting for {what} after {MOVE_SECONDS_MAX} s")
         time.sleep(0.02)
 
 
 def keys(prefix: bytes, count: int, first_slot: int, end_slot: int) -> list[bytes]:
-    """So many keys in these slots, by hash tags."""
+    """Returns `count` keys in the slot range, using hash tags."""
     tags = [tag for tag in (b"%d" % i for i in range(4 * SLOTS)) if first_slot <= binascii.crc_hqx(tag, 0) % SLOTS < end_slot]
     return [b"%s{%s}%d" % (prefix, tags[i % len(tags)], i) for i in range(count)]
 
 
 class Writer(threading.Thread):
-    """One connection that sends SETs at a pace, follows MOVED, and is made anew if replies stay away. Each wait counts from when its batch was due."""
+    """Sends SETs at a fixed rate, follows MOVED and reconnects after a timeout. Latency counts from a batch's scheduled time."""
 
     def __init__(self, port: int, names: list[bytes], rate: float, value_bytes: int):
         super().__init__(daemon=True)
@@ -127,7 +127,7 @@ class Writer(threading.Thread):
                 self.send(b"".join(self.batches[(self.done // self.count + i) % BATCHES] for i in range(ticks)), ticks * self.count)
                 self.longest = max(self.longest, (time.monotonic() - due) * 1000)
                 self.done += ticks * self.count
-                # A server that cannot keep the pace gets less, and does not seem to stall for ever.
+                # The backlog is capped, so a server that cannot sustain the rate does not appear to stall forever.
                 due = max(due + ticks * TICK_SECONDS, time.monotonic() - TICK_SECONDS * BATCHES / 4)
         except OSError as error:
             self.error = str(error)
@@ -147,7 +147,7 @@ class Writer(threading.Thread):
                 self.unanswered += 1
             self.client.__exit__()
             self.client = Client(self.port, timeout=REPLY_SECONDS_MAX)
-        raise OSError(f"SETs were not done in {MOVE_SECONDS_MAX} s")
+        raise OSError(f"SETs did not complete within {MOVE_SECONDS_MAX} s")
 
     def exchange(self, commands: bytes, count: int) -> bytes:
         self.client.socket.sendall(commands)
@@ -159,7 +159,7 @@ class Writer(threading.Thread):
         return replies
 
     def take(self) -> float:
-        """The longest wait in milliseconds since it was last asked."""
+        """Returns the maximum latency since the last call, in milliseconds."""
         if self.error:
             raise TargetError(self.error)
         longest, self.longest = self.longest, 0.0
@@ -167,7 +167,7 @@ class Writer(threading.Thread):
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """A row for each server, one after the other: two of them under load would starve each other."""
+    """A row for each server, measured in turn because two servers under load would starve each other."""
     nodes = 3 if given.scenario == "b" else 1
     valkey = [ValkeyCluster(directory, given.valkey, nodes - 1)] if given.valkey else []
     rows = []
@@ -224,15 +224,15 @@ def fill(target: Target) -> None:
 
 
 def logged(target: Target, last: int) -> list[float]:
-    """The pauses of the last steps as Balsa has logged them, from its fence to its end; sorted."""
+    """Returns the sorted pauses of the last migration batches, from the fence to the end, as logged by Balsa."""
     text = "".join(log.read_text(errors="replace") for log in target.directory.glob("data/node*/log") if log.is_file())
     return sorted(float(millis) for millis in re.findall(r"their clients waited for (\d+) ms", text)[-last:])
 
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
     line = "{:<9}{:>10}{:>8}{:>12}{:>7}{:>16}{:>16}{:>16}{:>14}"
-    print("\nMilliseconds: of the longest wait during each move the median and the 99th percentile.\n", file=out)
-    print(line.format("server", "SET /s", "failed", "unanswered", "MB/s", "logged pause", "slots that move", "other slots", "nothing moves"), file=out)
+    print("\nMaximum latency during each migration, in milliseconds: median and 99th percentile.\n", file=out)
+    print(line.format("server", "SET /s", "failed", "unanswered", "MB/s", "logged pause", "migrating slots", "other slots", "no migration"), file=out)
     for row in rows:
         waits = (f"{statistics.median(one):.0f}, {one[-(len(one) // 100) - 1]:.0f}" if one else "-" for one in (row["logged"], row["moving"], row["others"]))
         print(line.format(row["server"], f"{row['per_second']:,.0f}", row["failed"], row["unanswered"], f"{row['megabytes_per_second']:.0f}",

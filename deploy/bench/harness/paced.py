@@ -1,4 +1,4 @@
-"""The longest replies at half of full speed: what a server that has time to spare still makes its clients wait."""
+"""Measures tail latency at half of the maximum throughput, when the server has spare capacity."""
 
 import statistics
 import time
@@ -18,7 +18,7 @@ BATCHES = 200
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """A row for each side. All get the same SETs a second: half of what the slowest can take."""
+    """A row for each side. All get the same SET rate: half of the slowest side's maximum."""
     scenario = "b" if given.scenario == "b" else "a"
     with ExitStack() as stack:
         sides = [stack.enter_context(side) for side in compare.sides(given, directory, scenario)]
@@ -27,7 +27,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
         requests = compare.asked(given, "set", PIPELINE)
         rate = min(max(compare.load(given, port, "set", PIPELINE, requests).get("per_second", 0) for _ in range(3)) for port in ports.values()) / 2
         if rate == 0:
-            raise TargetError("redis-benchmark does not run")
+            raise TargetError("redis-benchmark failed")
         rounds = [{name: waits(given, port, rate) for name, port in ports.items()} for _ in range(1 + given.rounds)][1:]
     return [{"server": name, "per_second": rate, "error": None,
              "p99": statistics.median(one[name][len(one[name]) * 99 // 100] for one in rounds),
@@ -35,7 +35,7 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
 
 
 def waits(given: Namespace, port: int, rate: float) -> list[float]:
-    """Sorted milliseconds, each from when a batch was due: a server that stalls does not spare itself the ones behind."""
+    """Returns sorted latencies in milliseconds, counted from each batch's scheduled time to avoid coordinated omission."""
     count = max(1, round(rate * TICK_SECONDS))
     value = b"x" * given.value_bytes
     batches = [b"".join(encode((b"SET", b"key:%012d" % ((batch * count + i) * 7919 % given.keys), value)) for i in range(count)) for batch in range(BATCHES)]
@@ -56,7 +56,7 @@ def waits(given: Namespace, port: int, rate: float) -> list[float]:
 
 def table(rows: list[dict[str, Any]], out: TextIO) -> None:
     line = "{:<10}{:>10}{:>10}"
-    print(f"\nAt {rows[0]['per_second']:,.0f} SET a second; medians of rounds of {SECONDS} s.\n", file=out)
+    print(f"\nAt {rows[0]['per_second']:,.0f} SETs per second; medians of rounds of {SECONDS} s.\n", file=out)
     print(line.format("server", "p99 ms", "worst ms"), file=out)
     for row in rows:
         print(line.format(row["server"], f"{row['p99']:.1f}", f"{row['worst']:.1f}"), file=out)

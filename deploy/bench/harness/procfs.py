@@ -1,4 +1,4 @@
-"""CPU time, context switches and memory of processes, as /proc tells them."""
+"""CPU time, context switches and memory of processes, read from /proc."""
 
 import os
 import re
@@ -10,7 +10,7 @@ TICK_MICROS = 1_000_000 / os.sysconf("SC_CLK_TCK")
 
 @dataclass
 class Usage:
-    """What processes have used so far, or between two moments."""
+    """Resource usage of processes, cumulative or over an interval."""
 
     user_micros: float = 0
     system_micros: float = 0
@@ -24,11 +24,11 @@ class Usage:
 
     @property
     def micros_without_compiler(self) -> float:
-        """Of the threads that are there, but for those of a JVM that make code."""
+        """CPU time of the live threads, excluding the JIT compiler's."""
         return sum(micros for name, (micros, _) in self.threads.items() if not name.endswith("CompilerThre"))
 
     def since(self, before):
-        """What was used after `before`. Threads that ended in between are missing in switches, not in CPU time."""
+        """Returns the usage since `before`. Threads that have exited count towards CPU time but not towards switches."""
         threads = {}
         for name, (micros, switches) in self.threads.items():
             old = before.threads.get(name, [0, 0])
@@ -58,15 +58,15 @@ def family(roots):
 
 def usage(names, precise=False):
     """
-    Usage of the processes in `names`, a map from process id to a name for people. `precise` counts threads in nanoseconds instead
-    of the kernel's ticks: much more work for the reader, but right for threads that run for microseconds.
+    Usage of the processes in `names`, a map from process id to a display name. `precise` counts threads in nanoseconds instead
+    of the kernel's ticks: much more expensive to read, but accurate for threads that run for microseconds.
     """
     total = Usage()
     for pid, name in names.items():
         fields = _stat(Path(f"/proc/{pid}/stat"))
         if not fields:
             continue
-        # With the children that have ended by now, such as Redis' AOF rewrite.
+        # Includes child processes that have exited, such as Redis' AOF rewrite.
         total.user_micros += (int(fields[11]) + int(fields[13])) * TICK_MICROS
         total.system_micros += (int(fields[12]) + int(fields[14])) * TICK_MICROS
         _add_threads(pid, name, total, precise)
@@ -83,7 +83,7 @@ def rss_bytes(pids):
 
 
 def working_directory(pid):
-    """Where a process runs; an empty path if it has ended."""
+    """Returns the working directory of a process, or an empty path if it has exited."""
     try:
         return Path(f"/proc/{pid}/cwd").readlink()
     except OSError:
@@ -119,7 +119,7 @@ def _group(thread_name):
 
 
 def _stat(path):
-    """The fields of a stat file after the name, which may hold blanks and parentheses."""
+    """The fields of a stat file after the name, which may contain spaces and parentheses."""
     text = _read(path)
     return text[text.rindex(")") + 2:].split() if ")" in text else None
 

@@ -1,4 +1,4 @@
-"""Speed second by second: after a start, at a new leader, and how long writes stop when all nodes are killed."""
+"""Measures throughput per second after a start and on a new leader, and the write outage when all nodes are killed."""
 
 import os
 import re
@@ -22,7 +22,7 @@ WARM_SECONDS = 5
 
 
 class Load(threading.Thread):
-    """redis-benchmark until it is stopped. It tells its speed four times a second."""
+    """Runs redis-benchmark until stopped. It reports its throughput four times a second."""
 
     def __init__(self, given: Namespace, port: int, command: str, pipeline: int) -> None:
         super().__init__(daemon=True)
@@ -45,12 +45,12 @@ class Load(threading.Thread):
         self.process.wait()
 
     def speed(self, begin: float, seconds: float) -> float:
-        """Commands a second from a moment on. Waits until that is known."""
+        """Returns the commands per second in an interval, waiting until the interval has passed."""
         time.sleep(max(0.0, begin + seconds + 0.2 - time.monotonic()))
-        # Each figure is of the quarter of a second before it.
+        # Each sample covers the preceding quarter of a second.
         speeds = [speed for at, speed in list(self.speeds) if begin < at - 0.125 <= begin + seconds]
         if not speeds:
-            raise TargetError("redis-benchmark has ended")
+            raise TargetError("redis-benchmark has exited")
         return statistics.mean(speeds)
 
     def shown(self, begin: float) -> list[float]:
@@ -86,7 +86,7 @@ def targets(given: Namespace, where: Path) -> list[tuple[str, Target]]:
 
 
 def measure(given: Namespace, target: Target, command: str, pipeline: int) -> dict[str, dict[str, Any]]:
-    """By event: how long nothing was served, the speed of the seconds behind it, and the warm speed."""
+    """Returns, by event, the outage, the throughput in the following seconds, and the warm throughput."""
     begun = time.monotonic()
     with ExitStack() as stack:
         stack.enter_context(target)
@@ -96,12 +96,12 @@ def measure(given: Namespace, target: Target, command: str, pipeline: int) -> di
         if isinstance(target, RedisTarget):
             seconds = SHOWN_SECONDS[-1]
         else:
-            # Each process compiles for itself.
+            # Each JVM needs its own warm-up.
             seconds = max(SHOWN_SECONDS[-1], given.warm_seconds * len(target.names()))
         warm = load.speed(ready + seconds - WARM_SECONDS, WARM_SECONDS)
         events: dict[str, dict[str, Any]] = {"start": {"pause": ready - begun, "speeds": first, "warm": warm}}
         if isinstance(target, BalsaCluster):
-            # Not killed: `up` would start it again, on the cores that are measured.
+            # Paused rather than killed: `up` would restart it on the cores being measured.
             pause = interrupt(target, [target.leader_pid()], signal.SIGSTOP)
             events["new leader"] = {"pause": pause, "speeds": load.shown(time.monotonic()), "warm": warm}
             events["all killed"] = {"pause": interrupt(target, list(target.node_pids().values()), signal.SIGKILL)}
@@ -109,7 +109,7 @@ def measure(given: Namespace, target: Target, command: str, pipeline: int) -> di
 
 
 def interrupt(target: BalsaCluster, pids: list[int], number: signal.Signals) -> float:
-    """Seconds from the signal to the next write that is answered."""
+    """Seconds from the signal to the next acknowledged write."""
     with Client(target.front_port(), timeout=60) as client:
         begun = time.monotonic()
         for pid in pids:
@@ -132,4 +132,4 @@ def table(rows: list[dict[str, Any]], out: TextIO) -> None:
             cells += [f"{statistics.median(run['speeds'][i] / run['warm'] for run in runs):.0%}" for i in range(len(SHOWN_SECONDS))]
         pause = statistics.median(run["pause"] for run in runs)
         print(line.format(row["server"], row["command"].upper(), row["pipeline"], row["event"], f"{pause:.1f}", *cells).rstrip(), file=out)
-    print("\nMedians. pause: until the first write is answered. second n: its speed, as a share of the warm one.", file=out)
+    print("\nMedians. pause: time until the first acknowledged write. second n: throughput in that second, relative to the warm throughput.", file=out)

@@ -1,4 +1,4 @@
-"""Tables for people."""
+"""Prints the result tables."""
 
 
 def heading(facts, loaded, out):
@@ -34,9 +34,9 @@ def table(rows, given, out):
         if row["error"]:
             print(f"  {row['error']}", file=out)
     print("""
-ratio = balsa / the first of its lines. More is better for commands per second; less is better for all others.
-p50, p99: half, and 99 of 100, of the commands were answered within this time, as the client sees it.
-worst: the longest that any command of all rounds took; redis-benchmark counts to 3000 ms.""", file=out)
+ratio = balsa / the first line of its block. Higher is better for commands per second; lower is better for the rest.
+p50, p99: latency percentiles, measured at the client.
+worst: the maximum latency of all rounds; redis-benchmark caps it at 3000 ms.""", file=out)
     for row in rows:
         for side in ("redis", "balsa"):
             stalled(row, side, out)
@@ -56,15 +56,15 @@ def ratios(redis, balsa):
 
 
 def stalled(row, side, out):
-    """A run that took several times as long as the others hides in medians, and must not."""
+    """Warns of a run that took several times as long as the others, which the medians would hide."""
     seconds = sorted(run["seconds"] for run in row[f"{side}_runs"])
     if seconds and seconds[-1] > max(5.0, 3 * seconds[0]):
         print(f"WARNING: {row['scenario']}, {row['command'].upper()}, pipeline {row['pipeline']}: one run of {side} took "
-              f"{seconds[-1]:.0f} s, another {seconds[0]:.1f} s. It stood still in between.", file=out)
+              f"{seconds[-1]:.0f} s, another {seconds[0]:.1f} s. The server stalled.", file=out)
 
 
 def details(rows, out):
-    """Which threads the CPU time of the last round went to."""
+    """Prints the CPU time of the last round by thread."""
     print("\nBy process and thread (last round): CPU us and context switches per command", file=out)
     for row in rows:
         for side in ("redis", "balsa"):
@@ -95,5 +95,5 @@ def memory_table(rows, out):
         ratio = [f"{row['balsa'][key] / row['redis'][key]:.2f}" if row["redis"][key] else "-" for key in keys]
         print(line.format("", "", "ratio", *ratio), file=out)
     print("""
-ratio = balsa / redis, less is better. used_memory is each server's own count; RSS is what the operating system
-gave to the process, without the empty process and (third column) with it.""", file=out)
+ratio = balsa / redis, lower is better. used_memory is reported by the server. RSS is the resident memory of the process,
+excluding and (third column) including that of the empty process.""", file=out)

@@ -1,4 +1,4 @@
-"""As much of RESP as starting, filling and asking a server takes."""
+"""A minimal RESP client for starting, filling and querying servers."""
 
 import socket
 
@@ -39,7 +39,7 @@ class Client:
             return None if rest == b"-1" else self.file.read(int(rest) + 2)[:-2]
         if kind == b"*":
             return None if rest == b"-1" else [self.reply() for _ in range(int(rest))]
-        raise ConnectionError(f"no reply: {line!r}")
+        raise ConnectionError(f"invalid reply: {line!r}")
 
     def info(self, section):
         """INFO's fields of a section."""

@@ -1,4 +1,4 @@
-"""Mixed load at full speed for long, with snapshots: does memory grow, does anything ever wait?"""
+"""Soak test: a long mixed load at full speed, with snapshots, to detect memory growth and stalls."""
 
 import subprocess
 import threading
@@ -8,7 +8,7 @@ from harness import procfs
 from harness.resp import Client, ReplyError
 from harness.targets import BalsaCluster, TargetError
 
-# Pushes and pops, adds and removals in turn, so that the data stays as large as it is after the first few minutes.
+# Additions and removals alternate, so the data size is stable after the first few minutes.
 TESTS = "set,get,incr,lpush,rpop,sadd,spop,hset,zadd,zpopmin"
 SNAPSHOT_SECONDS = 60
 SAMPLE_SECONDS = 60
@@ -17,7 +17,7 @@ PROBE_SECONDS = 0.01
 
 
 class Probe(threading.Thread):
-    """One connection that writes and reads again and again, and notes what takes long; also how late it is woken itself."""
+    """A connection that writes and reads in a loop, and records stalls and its own scheduling delay."""
 
     def __init__(self, port):
         super().__init__(daemon=True)
@@ -50,7 +50,7 @@ class Probe(threading.Thread):
             self.stalls.append((round(before - self.begun, 1), words[0], round(millis, 1)))
 
     def take(self):
-        """What was measured since the last call: sorted milliseconds, and the worst delay of the probe's own wake-up."""
+        """Returns the sorted latencies in milliseconds since the last call, and the worst delay of the probe's own wake-up."""
         millis, self.millis = self.millis, []
         late, self.late = self.late, 0.0
         return sorted(millis) or [0.0], late
@@ -112,7 +112,7 @@ def _watch(given, target, probe, loads, out):
 
 
 def _wait(until, target):
-    """Snapshots meanwhile, on all nodes at once, which is worse than what they do by themselves."""
+    """Waits, then starts a snapshot on all nodes simultaneously, which is harsher than their own schedule."""
     while (left := until - time.monotonic()) > 0:
         time.sleep(min(left, SNAPSHOT_SECONDS))
     for node in range(1, target.nodes + 1):
@@ -120,7 +120,7 @@ def _wait(until, target):
             with Client(target.port + node) as client:
                 client.call("BGSAVE")
         except ReplyError:
-            pass  # one runs already
+            pass  # a snapshot is already running
 
 
 def _counters(target):

@@ -1,4 +1,4 @@
-"""How long a command takes whose keys are in two groups, beside the same command in one."""
+"""Measures the latency of cross-group commands, compared with the same commands in one group."""
 
 import itertools
 import statistics
@@ -19,12 +19,12 @@ COMMANDS = {
 }
 REQUESTS_FEWER_BY = 200
 WARM_UP_ROUNDS = 5
-# Seconds between two commands. Without them each waits until the keys of the one before are back.
-PAUSES = {"alone": 0.003, "same keys at once": 0.0}
+# Seconds between two commands. Without a pause, each command waits for the previous one to release its slot locks.
+PAUSES = {"uncontended": 0.003, "back to back": 0.0}
 
 
 def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
-    """A row for each command. One connection to the front asks each in turn."""
+    """A row for each command. One connection to the proxy sends each in turn."""
     with BalsaCluster(directory, given.balsa, groups=given.groups or 3) as target, Client(target.front_port()) as client:
         first, second = tags(target)
         value = "x" * given.value_bytes

@@ -1,4 +1,4 @@
-"""What is measured: servers that are started, asked for their ports and processes, and stopped again."""
+"""The servers under test: starting and stopping them, and finding their ports and processes."""
 
 import os
 import random
@@ -19,11 +19,11 @@ BUSY_SHARE = 0.25
 
 
 class TargetError(Exception):
-    """A server that does not start or does not answer; the text says where its log is."""
+    """A server failed to start or to respond; the message includes details from its log."""
 
 
 class Target:
-    """One side of a comparison. Use as a context manager: whatever happens, everything is stopped at its end."""
+    """One side of a comparison. Use as a context manager, which always stops all processes on exit."""
 
     name = ""
 
@@ -35,7 +35,7 @@ class Target:
         self.tls_words = []
 
     def serve_tls(self, certificate: Certificate) -> None:
-        """Before the start of a single server: it is loaded on one more port."""
+        """Adds a TLS port for the load. Call it before starting a standalone server."""
         self.tls_port = free_ports([0])[0]
         self.tls_words = certificate.server_words(self.tls_port)
 
@@ -54,19 +54,19 @@ class Target:
         raise NotImplementedError
 
     def load_port(self):
-        """Where redis-benchmark connects."""
+        """The port that redis-benchmark connects to."""
         raise NotImplementedError
 
     def ways(self):
-        """The ports to load, by the ending of their names."""
+        """The ports to load, by scenario name suffix."""
         return {"": lambda: self.tls_port or self.load_port()}
 
     def front_port(self) -> int:
-        """Where plain commands for the whole side go."""
+        """The port that serves all keys to non-cluster clients."""
         return self.load_port()
 
     def launch(self, title, command, ready_port):
-        """Starts a process in a process group of its own and waits until it answers PING."""
+        """Starts a process in its own process group and waits until it answers PING."""
         log = self.directory / f"{title}.log"
         with open(log, "wb") as output:
             process = subprocess.Popen(
@@ -76,13 +76,13 @@ class Target:
         deadline = time.monotonic() + START_SECONDS
         while not answers(ready_port):
             if process.poll() is not None:
-                raise TargetError(f"{title} ended with {process.returncode} at its start:\n{tail(log)}")
+                raise TargetError(f"{title} exited with status {process.returncode} during startup:\n{tail(log)}")
             if time.monotonic() > deadline:
                 raise TargetError(f"{title} does not answer on port {ready_port} after {START_SECONDS} s:\n{tail(log)}")
             time.sleep(0.1)
 
     def names(self):
-        """The processes that exist by now, and what to call each."""
+        """Maps the ids of the current processes to display names."""
         names = {}
         for title, process in self.processes:
             family = procfs.family([process.pid])
@@ -92,7 +92,7 @@ class Target:
         return names
 
     def title_of(self, pid):
-        """What a child process is called, or an empty text."""
+        """Returns the display name of a child process, or an empty string."""
         del pid
         return ""
 
@@ -100,7 +100,7 @@ class Target:
         return procfs.usage(self.names(), precise)
 
     def finish(self) -> None:
-        """Waits for what a run has left to do, such as a snapshot or a rewrite of the log: the next side is not to pay for it."""
+        """Waits for background work, such as a snapshot or an AOF rewrite, so that it does not slow the next side."""
         deadline = time.monotonic() + FINISH_SECONDS
         while time.monotonic() < deadline:
             before = self.usage()
@@ -110,7 +110,7 @@ class Target:
                 return
 
     def rewrites(self) -> bool:
-        """Whether a child process is at work, which may only be waiting for the disk."""
+        """Returns whether a child process exists; it may use no CPU while it waits for the disk."""
         return False
 
     def rss_bytes(self):
@@ -133,14 +133,14 @@ class Target:
                 process.wait(max(0.1, deadline - time.monotonic()))
             except subprocess.TimeoutExpired:
                 pass
-            # Also what a parent may have left behind in its group.
+            # Also kills the children that remain in the process group.
             signal_group(process, signal.SIGKILL)
             process.wait()
         self.processes = []
 
 
 class RedisTarget(Target):
-    """redis-server, or what takes its arguments, with replicas or without."""
+    """redis-server, or a compatible server, with optional replicas."""
 
     program = "redis-server"
 
@@ -168,7 +168,7 @@ class RedisTarget(Target):
             with Client(port) as client:
                 while client.info("replication").get("master_link_status") != "up":
                     if time.monotonic() > deadline:
-                        raise TargetError(f"the replica on port {port} does not reach its master")
+                        raise TargetError(f"the replica on port {port} cannot reach its master")
                     time.sleep(0.1)
 
     def load_port(self):
@@ -200,7 +200,7 @@ class BalsaServer(Target):
 
 
 class BalsaCluster(Target):
-    """`balsa up`: nodes, and a front, which is in the first process."""
+    """`balsa up`: the nodes, and a proxy that runs in the parent process."""
 
     def __init__(self, directory, launcher, nodes=3, groups=1, name="balsa"):
         self.name = name
@@ -224,17 +224,17 @@ class BalsaCluster(Target):
         return f"node {directory[4:]}" if directory.startswith("node") else ""
 
     def load_port(self):
-        """The plain port of the node that leads the first group."""
+        """The non-cluster port of the leader of group 0."""
         with Client(self.port + 101) as client:
             leader = client.call("CLUSTER", "SLOTS")[0][2][1]
         return leader - 100 if leader > self.port + 100 else leader
 
     def node_pids(self) -> dict[int, int]:
-        """By number."""
+        """Maps node numbers to process ids."""
         return {int(name[5:]): pid for pid, name in self.names().items() if name.startswith("node ")}
 
     def leader_pid(self) -> int:
-        """Of the first group."""
+        """The process id of the leader of group 0."""
         return self.node_pids()[self.load_port() - self.port]
 
     def front_port(self):
@@ -274,7 +274,7 @@ def answers(port):
 
 
 def wait_for_write(port):
-    """Until a write is answered with OK: then there is a leader, and this port reaches it."""
+    """Waits until a write succeeds, which shows that there is a leader and that this port reaches it."""
     deadline = time.monotonic() + START_SECONDS
     last = ""
     while time.monotonic() < deadline:
@@ -285,7 +285,7 @@ def wait_for_write(port):
         except (OSError, ReplyError) as error:
             last = str(error)
         time.sleep(0.2)
-    raise TargetError(f"no write is answered on port {port} after {START_SECONDS} s: {last}")
+    raise TargetError(f"no write succeeded on port {port} within {START_SECONDS} s: {last}")
 
 
 def signal_group(process, number):

@@ -1,4 +1,4 @@
-"""A certificate for one run, which servers and clients show to each other."""
+"""A certificate for one run, used by both servers and clients."""
 
 import subprocess
 from pathlib import Path
@@ -7,7 +7,7 @@ from harness.machine import MachineError
 
 
 class Certificate:
-    """Signed by itself, and so its own authority."""
+    """A self-signed certificate that also serves as the CA."""
 
     def __init__(self, directory: Path) -> None:
         self.certificate = str(directory / "bench.crt")

@@ -1,4 +1,4 @@
-"""Transactions over many connections: WATCH, then MULTI, five SET and EXEC in one write. redis-benchmark has none."""
+"""Transactions over many connections: WATCH, then MULTI, five SET and EXEC in one write. redis-benchmark has no such test."""
 
 import selectors
 import socket
@@ -13,7 +13,7 @@ REPLY_TO_EXEC = b"+OK\r\n" + b"+QUEUED\r\n" * COMMANDS + b"*%d\r\n" % COMMANDS +
 
 
 class Connection:
-    """One client: it watches, executes, and begins again. All its keys are of one slot and its own."""
+    """A client that loops over WATCH and EXEC. Its keys are in one slot and not shared."""
 
     def __init__(self, port, number, value):
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=30)
@@ -35,7 +35,7 @@ class Connection:
         self.socket.sendall(request)
 
     def readable(self):
-        """Takes what has come; True when a whole transaction is done."""
+        """Reads the available bytes; returns True when a transaction is complete."""
         self.received += self.socket.recv(4096)
         if len(self.received) < len(self.expected):
             return False
@@ -48,7 +48,7 @@ class Connection:
 
 
 def load(port, clients, transactions, value_bytes):
-    """Runs so many transactions and returns what compare.load returns."""
+    """Runs the transactions and returns a result in the format of compare.load."""
     connections = [Connection(port, i, b"x" * value_bytes) for i in range(clients)]
     latencies = []
     with selectors.DefaultSelector() as selector:

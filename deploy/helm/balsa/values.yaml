@@ -1,23 +1,23 @@
-# Each value is told in README.md; values.schema.json checks them.
+# README.md describes each value; values.schema.json validates them.
 
-# Nodes. One may be lost of three, two of five. Before there are fewer, take some out: see README.md.
+# Number of nodes. Three tolerate one failure, five tolerate two. See README.md before scaling down.
 replicas: 3
-# Raft groups that the keys are spread over. A cluster keeps the number that it was founded with.
+# Number of Raft groups that the keys are sharded over. The value applies to a new cluster and cannot be changed here later.
 groups: 1
 
 image:
   repository: balsa
-  # Empty: the chart's appVersion.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Any directive: {maxmemory: 4gb, maxmemory-policy: allkeys-lru}. A change restarts one node after the other.
+# Any directive: {maxmemory: 4gb, maxmemory-policy: allkeys-lru}. A change causes a rolling restart.
 config: {}
 
 auth:
-  # A secret with the keys `password`, `username` (default) and `cluster-secret` (what nodes know of each other).
-  # Empty: one is made at the first installation and kept from then on.
+  # A secret with the keys `password`, `username` (default) and `cluster-secret` (authenticates nodes to each other).
+  # If empty, a secret is generated on the first installation and kept.
   existingSecret: ""
 
 users:
@@ -26,9 +26,9 @@ users:
 
 tls:
   enabled: false
-  # A secret with tls.crt, tls.key and ca.crt. Empty, and no certManager: an authority is made for this cluster alone.
+  # A secret with tls.crt, tls.key and ca.crt. If empty and certManager is disabled, a CA is generated for this cluster.
   existingSecret: ""
-  # Whether clients must show a certificate of the authority: "yes", "optional" or "no".
+  # Whether clients must present a certificate signed by the CA: "yes", "optional" or "no".
   authClients: "yes"
   certManager:
     enabled: false
@@ -39,14 +39,14 @@ storage:
   className: ""
 
 backup:
-  # s3://bucket/name. Empty: none are kept.
+  # Backup destination, as s3://bucket/name. If empty, backups are disabled.
   to: ""
   every: 6h
-  # How long a moment can be restored. Empty: for ever.
+  # Retention period for point-in-time recovery. If empty, backups are kept forever.
   for: 7d
-  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and maybe AWS_REGION and AWS_ENDPOINT_URL.
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_REGION and AWS_ENDPOINT_URL.
   credentials: ""
-  # A secret whose key `key` seals the backups. Empty: they are not sealed.
+  # A secret whose key `key` encrypts the backups. If empty, they are not encrypted.
   keySecret: ""
 
 service:
@@ -54,7 +54,7 @@ service:
   port: 6379
   annotations: {}
 
-# Fronts of their own, for many connections. Clients of the service then reach these.
+# Separate proxy pods, for large numbers of connections. If there are any, the service routes clients to them.
 proxy:
   replicas: 0
   resources: {}
@@ -68,7 +68,7 @@ metrics:
     enabled: false
     labels: {}
 
-# A dashboard for Grafana, as a ConfigMap that its sidecar finds.
+# A Grafana dashboard, as a ConfigMap for Grafana's sidecar to discover.
 dashboards:
   enabled: false
   labels:
@@ -76,7 +76,7 @@ dashboards:
 
 networkPolicy:
   enabled: false
-  # Who may connect as a client, as in NetworkPolicy's `from`. Empty: everybody.
+  # Allowed clients, in the format of NetworkPolicy's `from`. If empty, all are allowed.
   clients: []
 
 podDisruptionBudget:
@@ -89,7 +89,7 @@ resources:
   limits:
     memory: 1Gi
 
-# Nodes are spread over machines always, and over zones where there are some.
+# Nodes are always spread over machines, and also over zones if there are any.
 topologySpread:
   zones: true
 affinity: {}
@@ -100,7 +100,7 @@ podAnnotations: {}
 podLabels: {}
 extraEnv: []
 
-# How long a node may take to hand over and stop before it is killed.
+# Time that a node has to transfer leadership and stop before it is killed.
 terminationGracePeriodSeconds: 120
 
 test:

@@ -18,7 +18,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{/* One line that is the same on every node. Cluster-aware clients are sent to these names, from other namespaces, too. */}}
+{{/* The member list, identical on every node. The names include the namespace because cluster-aware clients in other namespaces are redirected to them. */}}
 {{- define "balsa.members" -}}
 {{- $name := include "balsa.name" . }}
 {{- $domain := printf "%s-nodes.%s.svc" $name .Release.Namespace }}
@@ -35,12 +35,12 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ .Values.tls.existingSecret | default (printf "%s-tls" (include "balsa.name" .)) }}
 {{- end }}
 
-{{/* Options of `balsa cluster` in a pod. */}}
+{{/* TLS options of `balsa cluster` in a pod. */}}
 {{- define "balsa.toolTls" -}}
 {{ if .Values.tls.enabled }} --tls --cacert /etc/balsa/tls/ca.crt --cert /etc/balsa/tls/tls.crt --key /etc/balsa/tls/tls.key{{ end }}
 {{- end }}
 
-{{/* A value in redis.conf's words: YAML takes yes for true, and large numbers for fractions. */}}
+{{/* Formats a value for redis.conf. YAML parses yes as a boolean and large numbers as floats. */}}
 {{- define "balsa.word" -}}
 {{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}
 {{- else if kindIs "float64" . }}{{ int64 . }}
@@ -48,7 +48,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- else }}{{ . }}{{ end }}
 {{- end }}
 
-{{/* Lines of .Values.config. What the chart sets by itself has a value of its own. */}}
+{{/* Renders .Values.config. Directives that the chart manages have their own values and are rejected here. */}}
 {{- define "balsa.config" -}}
 {{- $own := dict
     "port" "service.port" "tls-port" "tls.enabled" "cluster-port" "the chart" "raft-port" "the chart" "raft-bind" "the chart"
@@ -59,14 +59,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
     "backup-to" "backup.to" "backup-every" "backup.every" "backup-for" "backup.for" "backup-retention" "backup.for" "backup-key-file" "backup.keySecret"
     "tls-cert-file" "tls.existingSecret" "tls-key-file" "tls.existingSecret" "tls-ca-cert-file" "tls.existingSecret" }}
 {{- range $name, $value := .Values.config }}
-{{- with get $own (lower $name) }}{{ fail (printf "config.%s is set by %s: take it out of config" $name .) }}{{ end }}
+{{- with get $own (lower $name) }}{{ fail (printf "config.%s is set by %s: remove it from config" $name .) }}{{ end }}
 {{- range (kindIs "slice" $value | ternary $value (list $value)) }}
 {{ $name }} {{ include "balsa.word" . }}
 {{- end }}
 {{- end }}
 {{- end }}
 
-{{/* Alike in nodes and proxies. */}}
+{{/* Directives shared by nodes and proxies. */}}
 {{- define "balsa.ports" -}}
 bind * -::*
 http-port 9121
@@ -132,7 +132,7 @@ seccompProfile:
   type: RuntimeDefault
 {{- end }}
 
-{{/* Nothing is killed for loading its data, however long that takes: only /livez counts, and it has an hour to answer for the first time. */}}
+{{/* A pod is never killed for loading its data slowly: only /livez can cause a restart, and its first response may take an hour. */}}
 {{- define "balsa.probes" -}}
 {{- $scheme := .Values.tls.enabled | ternary "HTTPS" "HTTP" }}
 startupProbe:

@@ -17,7 +17,7 @@ spec:
   issuerRef: {{- toYaml .Values.tls.certManager.issuerRef | nindent 4 }}
   commonName: {{ $name }}
   dnsNames: {{- toYaml $hosts | nindent 4 }}
-  # A node shows it to others as a client, too.
+  # A node also presents it as a client certificate to other nodes.
   usages: [server auth, client auth]
   privateKey:
     rotationPolicy: Always

@@ -1,4 +1,4 @@
-{{- /* Before an upgrade ends the last pods, their nodes leave the cluster: else the groups would go on counting on them. */}}
+{{- /* Removes the last nodes from the cluster before a scale-down deletes their pods. Otherwise they would still count towards the quorum. */}}
 {{- $name := include "balsa.name" . }}
 {{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) | int }}
 {{- if gt $running (int .Values.replicas) }}
@@ -35,7 +35,7 @@ spec:
             said=$(balsa cluster remove "{{ $name }}-$number.{{ $domain }}" --wait 600 --addr {{ $name }}-0.{{ $domain }}:6479{{ include "balsa.toolTls" . }} 2>&1)
             status=$?
             echo "$said"
-            # An upgrade that was tried before may have removed it.
+            # An earlier upgrade attempt may have removed the node.
             case $status:$said in 0:* | *"no node is called"*) ;; *) exit 1 ;; esac
           done
       volumeMounts:

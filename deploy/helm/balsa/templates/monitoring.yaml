@@ -25,7 +25,7 @@ spec:
         serverName: {{ $name }}
       {{- end }}
       interval: {{ .interval }}
-      # Who may run INFO may read them.
+      # Reading metrics requires permission to run INFO.
       basicAuth:
         username: {name: {{ include "balsa.secret" $ }}, key: username}
         password: {name: {{ include "balsa.secret" $ }}, key: password}

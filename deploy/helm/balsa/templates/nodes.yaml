@@ -3,11 +3,11 @@
 {{- $founded := regexFind "[0-9]+ groups" (index (.metadata.annotations | default dict) "balsa.dev/founded" | default "") }}
 {{- $wanted := printf "%d groups" (int $.Values.groups) }}
 {{- if and $founded (ne $founded $wanted) }}
-{{- fail (printf "this cluster was founded with %s and keeps them, not %s: install another release, and bring the data there by `balsa import`" $founded $wanted) }}
+{{- fail (printf "this cluster was created with %s, and the chart cannot change that to %s: install another release and copy the data with `balsa import`" $founded $wanted) }}
 {{- end }}
 {{- $tls := index (.metadata.annotations | default dict) "balsa.dev/tls" }}
 {{- if and $tls (ne $tls (toString $.Values.tls.enabled)) (gt (int .spec.replicas) 0) }}
-{{- fail (printf "tls.enabled cannot change node by node, because nodes with TLS and without do not speak to each other: stop them all by `kubectl scale statefulset %s -n %s --replicas=0`, then upgrade" $name $.Release.Namespace) }}
+{{- fail (printf "tls.enabled cannot be changed by a rolling update, because TLS and plaintext nodes cannot communicate: stop all nodes with `kubectl scale statefulset %s -n %s --replicas=0`, then upgrade" $name $.Release.Namespace) }}
 {{- end }}
 {{- end }}
 apiVersion: apps/v1
@@ -21,7 +21,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
-  # All start at once: one alone has no majority. Updates go one by one all the same.
+  # Pods start in parallel because a single node has no quorum. Updates still proceed one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
@@ -39,7 +39,7 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
-      # Else Kubernetes tells of each service by variables that look like settings.
+      # Otherwise Kubernetes injects service variables that look like BALSA_* settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       securityContext: {{- include "balsa.podSecurityContext" . | nindent 8 }}
@@ -59,7 +59,7 @@ spec:
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       topologySpreadConstraints:
-        # On a single machine it holds as well.
+        # This constraint is also satisfied on a single machine.
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
@@ -100,8 +100,8 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # Until the others can do without it, or half a minute has gone. Then SIGTERM makes it hand over. What asks must not take
-                # the memory that the node has left.
+                # Waits up to 30 seconds until the node is safe to stop. SIGTERM then triggers a leadership transfer. The CLI gets a small heap
+                # because it shares the container's memory limit with the node.
                 command:
                   - sh
                   - -c
@@ -140,7 +140,7 @@ spec:
         - {name: tls, secret: {secretName: {{ include "balsa.tlsSecret" . }}, defaultMode: 0440}}
         {{- end }}
   volumeClaimTemplates:
-    # Only a name: the claims are in volumes.yaml, with the size that storage.size says.
+    # A placeholder: volumes.yaml creates the claims, with the size from storage.size.
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:

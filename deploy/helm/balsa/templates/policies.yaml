@@ -38,7 +38,7 @@ spec:
     matchLabels: {{- include "balsa.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # Clients, plain and cluster-aware, and who reads metrics.
+    # Non-cluster clients, cluster-aware clients and metrics scrapers.
     - ports:
         - port: redis
         - port: cluster
@@ -46,7 +46,7 @@ spec:
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
-    # Nodes and proxies among themselves.
+    # Traffic between nodes and proxies.
     - from:
         - podSelector:
             matchLabels: {{- include "balsa.selector" . | nindent 14 }}

@@ -59,7 +59,7 @@ spec:
           {{- include "balsa.probes" . | nindent 10 }}
           {{- if semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version }}
           lifecycle:
-            # Until nobody sends it new clients any more.
+            # Waits until the service stops routing new connections to the pod.
             preStop:
               sleep: {seconds: 5}
           {{- end }}
@@ -80,7 +80,7 @@ spec:
         - {name: tls, secret: {secretName: {{ include "balsa.tlsSecret" . }}, defaultMode: 0440}}
         {{- end }}
 ---
-# For Prometheus, which asks each of them.
+# Lets Prometheus scrape each proxy.
 apiVersion: v1
 kind: Service
 metadata:

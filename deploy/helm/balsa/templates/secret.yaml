@@ -7,7 +7,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "balsa.labels" . | nindent 4 }}
   annotations:
-    # The data outlive the release, and so does the password that opens them.
+    # The volumes outlive the release, so the password must too.
     helm.sh/resource-policy: keep
 type: Opaque
 data:

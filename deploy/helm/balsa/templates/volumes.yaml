@@ -1,4 +1,4 @@
-{{- /* The volumes stand here and not in the StatefulSet alone, because Kubernetes lets nobody change a size there. */}}
+{{- /* The claims are declared here because the size in a StatefulSet's volumeClaimTemplates is immutable. */}}
 {{- $name := include "balsa.name" . }}
 {{- range $i := until (int .Values.replicas) }}
 ---

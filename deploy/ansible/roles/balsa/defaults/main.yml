@@ -1,5 +1,5 @@
 ---
-# README.md tells more of each.
+# README.md describes each variable.
 balsa_package: ""
 balsa_config: {}
 balsa_users: []
@@ -7,7 +7,7 @@ balsa_port: 6379
 balsa_http_port: 9121
 balsa_groups: 1
 
-# Made once, and kept beside the inventory: keep that directory as you keep passwords.
+# Generated once and stored beside the inventory. Protect this directory: it holds passwords.
 balsa_secrets: "{{ inventory_dir | default(playbook_dir, true) }}/balsa-secrets"
 balsa_password: "{{ lookup('ansible.builtin.password', balsa_secrets + '/password', length=32, chars=['ascii_letters', 'digits']) }}"
 balsa_cluster_secret: "{{ lookup('ansible.builtin.password', balsa_secrets + '/cluster-secret', length=32, chars=['ascii_letters', 'digits']) }}"

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Asks a cluster whether a node may stop now."""
+"""Checks whether a node is safe to stop."""
 from __future__ import annotations
 
 from ansible.module_utils.balsa_conf import ask
@@ -8,13 +8,13 @@ from ansible.module_utils.basic import AnsibleModule
 DOCUMENTATION = r"""
 ---
 module: balsa_may_stop
-short_description: Asks a cluster of Balsa whether a node may stop now
+short_description: Check whether a Balsa node is safe to stop
 description:
-  - Runs C(balsa cluster may-stop) with the address, the password and the certificates that the running node has now,
-    which are not those that it is to get. The password is on no command line.
+  - Runs C(balsa cluster may-stop) with the address, password and certificates in the node's current configuration,
+    not the new one. The password is not passed on the command line.
 options:
   file:
-    description: The configuration that the node has now.
+    description: Path of the node's current configuration file.
     type: path
     required: true
   node:
@@ -26,11 +26,11 @@ author: The Balsa authors
 
 
 def main() -> None:
-    """Says yes, or why not."""
+    """Reports whether the node may stop, or the reason why not."""
     module = AnsibleModule({"file": {"type": "path", "required": True}, "node": {"type": "str", "required": True}}, supports_check_mode=True)
     if module.check_mode:
-        # Who hears yes has the only turn for a minute.
-        module.exit_json(changed=False, yes=True, msg="was not asked")
+        # A successful check takes the cluster's only restart lease for a minute.
+        module.exit_json(changed=False, yes=True, msg="skipped in check mode")
     yes, said = ask(module, "may-stop", module.params["node"])
     module.exit_json(changed=False, yes=yes, msg=said)
 

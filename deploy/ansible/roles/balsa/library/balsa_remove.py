@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Takes a node out of a cluster."""
+"""Removes a node from a cluster."""
 from __future__ import annotations
 
 from ansible.module_utils.balsa_conf import ask
@@ -8,21 +8,21 @@ from ansible.module_utils.basic import AnsibleModule
 DOCUMENTATION = r"""
 ---
 module: balsa_remove
-short_description: Takes a node out of a cluster of Balsa
+short_description: Remove a node from a Balsa cluster
 description:
-  - Runs C(balsa cluster remove), with the address, the password and the certificates of a node that stays.
-  - A node that the cluster does not know is out already.
+  - Runs C(balsa cluster remove) with the address, password and certificates of a remaining node.
+  - A node that the cluster does not know counts as already removed.
 options:
   file:
-    description: The configuration of a node that stays.
+    description: Path of the configuration file of a remaining node.
     type: path
     required: true
   node:
-    description: The name of the node that goes.
+    description: The name of the node to remove.
     type: str
     required: true
   seconds:
-    description: How long to wait until the others can do without it, and go on without it.
+    description: Time to wait for the node to become safe to remove and for the removal to complete.
     type: int
     default: 600
 author: The Balsa authors
@@ -30,7 +30,7 @@ author: The Balsa authors
 
 
 def main() -> None:
-    """Removes it, or says why it cannot be."""
+    """Removes the node, or fails with the reason."""
     module = AnsibleModule(
         {"file": {"type": "path", "required": True}, "node": {"type": "str", "required": True}, "seconds": {"type": "int", "default": 600}},
         supports_check_mode=True,
@@ -38,7 +38,7 @@ def main() -> None:
     node = module.params["node"]
     known, said = ask(module, "remove", node, "--dry-run")
     if not known and "no node is called" in said:
-        module.exit_json(changed=False, msg=f"{node} is out already")
+        module.exit_json(changed=False, msg=f"{node} is already removed")
     if not module.check_mode:
         done, said = ask(module, "remove", node, "--wait", str(module.params["seconds"]))
         if not done:

@@ -5,47 +5,47 @@ argument_specs:
     options:
       balsa_package:
         type: str
-        description: A .deb or .tar.gz of Balsa, here or at a URL. Empty takes the package balsa of the hosts' repositories.
+        description: Local path or URL of a Balsa .deb or .tar.gz. If empty, the package balsa is installed from the hosts' repositories.
       balsa_config:
         type: dict
-        description: Any directives with their values; a list gives a line for each.
+        description: Directives and their values. A list produces one line per element.
       balsa_users:
         type: list
         elements: str
-        description: The first users, in the words of ACL SETUSER.
+        description: Initial ACL users, in the syntax of ACL SETUSER.
       balsa_port:
         type: int
-        description: For clients.
+        description: Port for clients.
       balsa_http_port:
         type: int
-        description: For probes and metrics.
+        description: HTTP port for probes and metrics.
       balsa_groups:
         type: int
-        description: Raft groups that the keys are spread over, of a new cluster.
+        description: Number of Raft groups that a new cluster shards its keys over.
       balsa_password:
         type: str
-        description: Of the default user.
+        description: Password of the default user.
       balsa_cluster_secret:
         type: str
-        description: What nodes know of each other.
+        description: Shared secret that authenticates nodes to each other.
       balsa_secrets:
         type: path
-        description: A directory here where passwords and the authority are kept once they are made.
+        description: Directory on the control node that stores the generated passwords and CA.
       balsa_tls:
         type: bool
-        description: Whether everything speaks TLS and nothing else.
+        description: Whether client and cluster connections use TLS only.
       balsa_tls_files:
         type: dict
-        description: Files here, ca, cert and key. Empty lets an authority of this cluster make them.
+        description: Paths of ca, cert and key on the control node. If empty, a CA and certificates are generated for this cluster.
       balsa_address:
         type: str
-        description: Where the other nodes reach this one.
+        description: Address at which the other nodes reach this one.
       balsa_hosts_file:
         type: bool
         description: Whether the nodes' names are written into /etc/hosts.
       balsa_restart:
         type: bool
-        description: Whether every node is restarted, one after the other, even if nothing else changes.
+        description: Whether to do a rolling restart even if nothing else changes.
       balsa_ready_seconds:
         type: int
-        description: How long a node may take until it has all data again.
+        description: Time to wait for a node to catch up and become ready.

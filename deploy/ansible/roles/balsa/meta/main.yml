@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: balsa
   author: The Balsa authors
-  description: A Balsa cluster that is formed, changed and upgraded node by node
+  description: Creates a Balsa cluster, and reconfigures and upgrades it one node at a time
   license: Apache-2.0
   min_ansible_version: "2.14"
   platforms:

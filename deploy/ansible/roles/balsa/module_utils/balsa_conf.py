@@ -1,11 +1,11 @@
-"""A node's configuration file: what it says, and how the node that runs by it is reached."""
+"""Parses a node's configuration file and connects to the node that uses it."""
 from __future__ import annotations
 
 import re
 
 
 def directives(text: str) -> dict[str, list[str]]:
-    """The values of each directive, one for each line."""
+    """Returns the values of each directive, one per line."""
     found: dict[str, list[str]] = {}
     for line in text.splitlines():
         name, _, rest = line.strip().partition(" ")
@@ -15,14 +15,14 @@ def directives(text: str) -> dict[str, list[str]]:
 
 
 def plain(words: str) -> str:
-    """What stands in double quotes without them, as passwords are written."""
+    """Unquotes a double-quoted value, such as a password."""
     if not re.fullmatch(r'"([^"\\]|\\.)*"', words):
         return words
     return re.sub(r"\\(x[0-9a-fA-F]{2}|.)", lambda found: chr(int(found[1][1:], 16)) if len(found[1]) == 3 else found[1], words[1:-1])
 
 
 def address(conf: dict[str, list[str]]) -> tuple[str, int, bool]:
-    """Where this machine reaches the node for clients, and whether by TLS."""
+    """Returns the host and port for a local client connection, and whether it uses TLS."""
     names = [name.lstrip("-") for name in conf.get("bind", ["*"])[-1].split()]
     here = not names or any(name in ("*", "0.0.0.0", "127.0.0.1", "localhost") for name in names)
     tls = conf.get("tls-port", ["0"])[-1] != "0"
@@ -30,7 +30,7 @@ def address(conf: dict[str, list[str]]) -> tuple[str, int, bool]:
 
 
 def ask(module, *question: str) -> tuple[bool, str]:
-    """What C(balsa cluster) says to the node that runs by the module's C(file). The password is on no command line."""
+    """Runs C(balsa cluster) against the node configured by the module's C(file). The password is not passed on the command line."""
     with open(module.params["file"], encoding="utf-8") as file:
         conf = directives(file.read())
     host, port, tls = address(conf)

@@ -1,10 +1,10 @@
 ---
-- name: Leave this node as it is if another one did not come back
+- name: Abort if another node failed to come back
   ansible.builtin.fail:
-    msg: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) | join(', ') }} did not come back: {{ inventory_hostname }} goes on as it was"
+    msg: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) | join(', ') }} did not come back: {{ inventory_hostname }} is left unchanged"
   when: ansible_play_hosts | length < ansible_play_hosts_all | length
 
-- name: Let the running node take what it can
+- name: Apply the changes that need no restart
   balsa_set:
     file: /etc/balsa/balsa.conf
     wanted: "{{ balsa_conf }}"
@@ -18,14 +18,14 @@
     owner: balsa
     group: balsa
     mode: "0640"
-  # It would show the passwords; the task before shows the rest.
+  # The diff would expose the passwords. The previous task shows a masked one.
   diff: false
   when: not balsa_set_now.restart
 
-- name: Restart it
+- name: Restart the node
   when: balsa_set_now.restart
   block:
-    - name: Ask whether it may stop
+    - name: Wait until the node is safe to stop
       balsa_may_stop:
         file: /etc/balsa/balsa.conf
         node: "{{ inventory_hostname }}"
@@ -34,18 +34,18 @@
       retries: "{{ (balsa_ready_seconds | int / 5) | int }}"
       delay: 5
 
-    - name: Stop
+    - name: Stop the service
       ansible.builtin.service:
         name: balsa
         state: stopped
 
-    - name: Place package and configuration
+    - name: Install the package and the configuration
       ansible.builtin.include_tasks: place.yml
   always:
-    - name: Start
+    - name: Start the service
       ansible.builtin.service:
         name: balsa
         state: started
 
-- name: Wait until the node serves again
+- name: Wait until the node is ready again
   ansible.builtin.include_tasks: ready.yml

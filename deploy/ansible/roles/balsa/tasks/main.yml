@@ -1,16 +1,16 @@
 ---
-# What changes nothing that runs goes to all hosts at once; what stops a node goes to one after the other.
-- name: Look at what is there
+# Tasks that do not affect running nodes run on all hosts in parallel. Tasks that stop a node run on one host at a time.
+- name: Inspect the hosts
   ansible.builtin.import_tasks: look.yml
 
 - name: Prepare the hosts
   ansible.builtin.import_tasks: prepare.yml
 
-- name: Start nodes that do not run
+- name: Start the nodes that are not running
   ansible.builtin.include_tasks: start.yml
   when: not balsa_runs
 
-- name: Take out nodes that are not in the inventory any more
+- name: Remove the nodes that are no longer in the inventory
   balsa_remove:
     file: /etc/balsa/balsa.conf
     node: "{{ item }}"
@@ -18,7 +18,7 @@
   loop: "{{ balsa_gone }}"
   when: inventory_hostname == balsa_stays | first
 
-- name: Forget their names
+- name: Remove their names from /etc/hosts
   ansible.builtin.lineinfile:
     path: /etc/hosts
     regexp: "^\\S+ {{ item | regex_escape }}$"
@@ -27,7 +27,7 @@
   loop: "{{ balsa_gone }}"
   when: balsa_hosts_file | bool
 
-- name: Change one node after the other
+- name: Update one node at a time
   ansible.builtin.include_tasks: change.yml
   loop: "{{ ansible_play_hosts }}"
   loop_control:

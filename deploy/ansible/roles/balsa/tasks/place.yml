@@ -1,5 +1,5 @@
 ---
-# The package and the configuration of a node that does not run.
+# Installs the package and the configuration on a stopped node.
 - name: Write the configuration
   ansible.builtin.template:
     src: balsa.conf.j2
@@ -7,34 +7,34 @@
     owner: balsa
     group: balsa
     mode: "0640"
-  # It would show the passwords.
+  # The diff would expose the passwords.
   diff: false
 
 - name: Install from the repositories
   ansible.builtin.package:
     name: balsa
     state: present
-  # Who once gave a file need not give it each time.
+  # balsa_package may be omitted once a package is installed.
   when: balsa_package == '' and balsa_installed == ''
 
-- name: Install the file
+- name: Install the package file
   when: balsa_upgrade
   block:
-    - name: Bring it to the host
+    - name: Copy the package to the host
       ansible.builtin.copy:
         src: "{{ balsa_package }}"
         dest: "/var/cache/{{ balsa_package | basename }}"
         mode: "0644"
       when: "'://' not in balsa_package"
 
-    - name: Let the host fetch it
+    - name: Download the package
       ansible.builtin.get_url:
         url: "{{ balsa_package }}"
         dest: "/var/cache/{{ balsa_package | basename }}"
         mode: "0644"
       when: "'://' in balsa_package"
 
-    # A run that only looks has brought nothing.
+    # In check mode, the package has not been copied.
     - name: Install the deb
       ansible.builtin.apt:
         deb: "/var/cache/{{ balsa_package | basename }}"
@@ -45,7 +45,7 @@
       ansible.builtin.include_tasks: tar.yml
       when: balsa_package is search('[.]gz$') and not ansible_check_mode
 
-    - name: Remove the file
+    - name: Remove the package file
       ansible.builtin.file:
         path: "/var/cache/{{ balsa_package | basename }}"
         state: absent

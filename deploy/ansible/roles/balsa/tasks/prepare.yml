@@ -1,10 +1,10 @@
 ---
-- name: Make the group
+- name: Create the group
   ansible.builtin.group:
     name: balsa
     system: true
 
-- name: Make the user
+- name: Create the user
   ansible.builtin.user:
     name: balsa
     group: balsa
@@ -13,7 +13,7 @@
     create_home: false
     shell: /usr/sbin/nologin
 
-- name: Make the directories
+- name: Create the directories
   ansible.builtin.file:
     path: "{{ item }}"
     state: directory
@@ -22,13 +22,13 @@
     mode: "0750"
   loop: [/etc/balsa, /var/lib/balsa]
 
-- name: Tell the nodes' names to the host
+- name: Add the node names to /etc/hosts
   ansible.builtin.blockinfile:
     path: /etc/hosts
     create: true
     mode: "0644"
     marker: "# {mark} nodes of Balsa"
-    # Else a host's own name may lead to loopback alone.
+    # Otherwise the host's own name may resolve only to a loopback address.
     insertbefore: BOF
     block: |
       {% for host in groups['balsa'] | sort %}
@@ -40,11 +40,11 @@
       {% for host in balsa_gone_found.results if host.stdout | default('') %}
       {{ host.stdout.split() | first }} {{ host.item }}
       {% endfor %}
-    # Containers have it as a mount, which cannot be replaced.
+    # In containers the file is a bind mount, which cannot be replaced atomically.
     unsafe_writes: true
   when: balsa_hosts_file | bool
 
-- name: Start by an init script where there is no systemd
+- name: Install an init script on hosts without systemd
   ansible.builtin.template:
     src: balsa.init.j2
     dest: /etc/init.d/balsa
@@ -53,6 +53,6 @@
     mode: "0755"
   when: ansible_service_mgr != 'systemd'
 
-- name: Place certificates
+- name: Set up the certificates
   ansible.builtin.include_tasks: tls.yml
   when: balsa_tls | bool

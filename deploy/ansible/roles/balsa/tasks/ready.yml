@@ -1,8 +1,8 @@
 ---
-- name: Wait until it has all data and a leader in each group
+- name: Wait until the node has caught up and each group has a leader
   ansible.builtin.uri:
     url: "{{ balsa_http }}/readyz"
-    # Who may run INFO is told why it is not ready yet.
+    # A user with permission to run INFO is told why the node is not ready.
     url_username: default
     url_password: "{{ balsa_password }}"
     force_basic_auth: true

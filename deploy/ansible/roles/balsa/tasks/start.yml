@@ -1,21 +1,21 @@
 ---
-# All at once: one alone has no majority.
-- name: See what changes in the configuration
+# The nodes start in parallel because a single node has no quorum.
+- name: Report the configuration changes
   balsa_set:
     file: /etc/balsa/balsa.conf
     wanted: "{{ balsa_conf }}"
     running: false
 
-- name: Place package and configuration
+- name: Install the package and the configuration
   ansible.builtin.include_tasks: place.yml
 
-- name: Start
+- name: Start the service
   ansible.builtin.service:
     name: balsa
     state: started
     enabled: true
-  # A run that only looks has installed nothing that could be started.
+  # In check mode, the service may not be installed yet.
   when: not ansible_check_mode or balsa_installed != ''
 
-- name: Wait until the node serves
+- name: Wait until the node is ready
   ansible.builtin.include_tasks: ready.yml

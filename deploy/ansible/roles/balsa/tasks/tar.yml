@@ -1,22 +1,22 @@
 ---
-- name: Remove the version before
+- name: Remove the previous version
   ansible.builtin.file:
     path: /usr/lib/balsa
     state: absent
 
-- name: Unpack
+- name: Unpack the archive
   ansible.builtin.unarchive:
     src: "/var/cache/{{ balsa_package | basename }}"
     dest: /usr/lib
     remote_src: true
 
-- name: Put the command where people look for it
+- name: Link the launcher into /usr/bin
   ansible.builtin.file:
     src: /usr/lib/balsa/balsa
     dest: /usr/bin/balsa
     state: link
 
-- name: Place the unit
+- name: Install the systemd unit
   ansible.builtin.copy:
     src: /usr/lib/balsa/balsa.service
     dest: /etc/systemd/system/balsa.service
@@ -24,7 +24,7 @@
     mode: "0644"
   when: ansible_service_mgr == 'systemd'
 
-- name: Tell systemd
+- name: Reload systemd
   ansible.builtin.systemd:
     daemon_reload: true
   when: ansible_service_mgr == 'systemd'

@@ -1,6 +1,6 @@
 ---
-# New certificates are taken up without a restart. What is made here is made by a run that only looks, too, as the passwords are.
-- name: Make a place for the authority
+# Certificates are reloaded without a restart. Like the passwords, the local files are generated in check mode too.
+- name: Create the directory for the CA
   ansible.builtin.file:
     path: "{{ balsa_secrets }}"
     state: directory
@@ -11,7 +11,7 @@
   check_mode: false
   when: balsa_tls_files | length == 0
 
-- name: Make an authority for this cluster alone
+- name: Generate a CA for this cluster
   ansible.builtin.command:
     argv:
       - openssl
@@ -37,7 +37,7 @@
   run_once: true
   when: balsa_tls_files | length == 0
 
-- name: Make the node's certificate
+- name: Generate the node's certificate
   ansible.builtin.shell:
     cmd: >-
       umask 077 &&
@@ -56,14 +56,14 @@
   check_mode: false
   when: balsa_tls_files | length == 0
 
-- name: Place the certificates
+- name: Install the certificates
   ansible.builtin.copy:
     src: "{{ item.from }}"
     dest: "/etc/balsa/{{ item.to }}"
     owner: balsa
     group: balsa
     mode: "0640"
-  # It would show the key.
+  # The diff would expose the private key.
   diff: false
   loop:
     - {to: ca.crt, from: "{{ balsa_tls_files.ca | default(balsa_secrets + '/ca.crt') }}"}

@@ -1,6 +1,6 @@
 ---
-# Runs a command of Balsa beside a node, as one who may everything.
-- name: Run it
+# Runs a balsa command on a node's host, as the default user.
+- name: Run the command
   ansible.builtin.command:
     argv: >-
       {{ ['balsa'] + balsa_tool_words
@@ -9,6 +9,6 @@
   register: balsa_tool
   changed_when: true
 
-- name: What it said
+- name: Show the output
   ansible.builtin.debug:
     msg: "{{ balsa_tool.stdout_lines }}"

@@ -26,7 +26,7 @@ spec:
         - |
           cli="redis-cli -e -h {{ $name }} -p {{ .Values.service.port }}{{ if .Values.tls.enabled }} --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key{{ end }}"
           key="balsa:test:$(date +%s)"
-          # Right after an installation nobody answers yet.
+          # Right after installation, the nodes are not ready yet.
           for _ in $(seq 150); do
             $cli ping && break
             sleep 2

@@ -1,18 +1,18 @@
 /**
- * Keys and values are bytes. What is text is shown as text; of anything else each byte that is none has its own
- * escape, so that what was shown can be typed, and gives the same bytes.
+ * Keys and values are bytes. Valid text is displayed as text. Otherwise each non-printable byte is escaped, so that
+ * typing the displayed form reproduces the same bytes.
  */
 
 const ENCODER = new TextEncoder();
 const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** What has no picture, or changes that of its neighbours; joiners belong to letters and emoji. */
+/** Invisible characters and those that affect their neighbours, except the joiners that letters and emoji need. */
 const UNSEEN = /(?!\u200c|\u200d)\p{C}|[\u2028\u2029]/u;
 const UNSEEN_IN_LINES = /(?!\u200c|\u200d|[\n\t])\p{C}|[\u2028\u2029]/u;
 
 /**
- * The text that the bytes are; null if they are none, or if not all of it could be seen.
+ * Decodes the bytes; returns null if they are not valid UTF-8 or contain invisible characters.
  * @param {Uint8Array} bytes
- * @param {boolean} [lines] whether it may have several
+ * @param {boolean} [lines] whether line feeds and tabs are allowed
  */
 export function text(bytes, lines = false) {
   try {
@@ -23,7 +23,7 @@ export function text(bytes, lines = false) {
   }
 }
 
-/** Printable ASCII as it is, any other byte as \x00. @param {Uint8Array} bytes */
+/** Keeps printable ASCII and escapes any other byte as \x00. @param {Uint8Array} bytes */
 export function escaped(bytes) {
   let out = '';
   for (const byte of bytes) {
@@ -33,7 +33,7 @@ export function escaped(bytes) {
   return out;
 }
 
-/** The bytes that {@link escaped} shows; what is no escape counts as UTF-8. @param {string} shown */
+/** The inverse of {@link escaped}; text outside escapes is encoded as UTF-8. @param {string} shown */
 export function unescaped(shown) {
   /** @type {number[]} */
   const bytes = [];
@@ -52,7 +52,7 @@ export function same(a, b) {
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
-/** For an address. @param {Uint8Array} bytes */
+/** Percent-encodes the bytes for a URL. @param {Uint8Array} bytes */
 export function toAddress(bytes) {
   return Array.from(bytes, (byte) => (/[\w.:-]/.test(String.fromCharCode(byte)) ? String.fromCharCode(byte)
     : `%${byte.toString(16).padStart(2, '0')}`)).join('');
@@ -64,7 +64,7 @@ export function fromAddress(address) {
 }
 
 /**
- * The words of a line as redis-cli takes them: in quotes there may be blanks, in double ones escapes.
+ * Splits a line as redis-cli does: quoted arguments may contain spaces, and double-quoted ones escapes.
  * @param {string} line
  * @returns {Uint8Array[]}
  */
@@ -76,7 +76,7 @@ export function words(line) {
     const bare = /^[^\s"']\S*/.exec(rest);
     const match = quoted ?? bare;
     if (match === null) {
-      throw new Error('A quote is not closed, or something follows it without a blank.');
+      throw new Error('Unbalanced quotes, or no space after a closing quote.');
     }
     found.push(quoted?.[1] !== undefined ? unquoted(quoted[1])
       : ENCODER.encode(quoted?.[2]?.replace(/\\'/g, "'") ?? match[0]));

@@ -4,8 +4,8 @@ import { clock } from './format.js';
 const HEIGHT = 40;
 
 /**
- * A figure and how it was lately. The line is drawn by the browser, so it follows the colours of the page; pointing at
- * it says when it was what.
+ * A metric and its recent history. The line is SVG, so it follows the colours of the page. Hovering over it shows the
+ * time and value of a point.
  */
 export class Chart extends Component {
   /** @type {{at: number | null}} */
@@ -28,14 +28,14 @@ export class Chart extends Component {
     return h('div', {}, h('dt', {}, at === null ? label : then), h('dd', {}, at === null ? value : seen === null ? '–' : show(/** @type {number} */ (seen))),
     past.points.length < 2 ? null : h('dd', { class: 'chart' }, h('svg', {
         viewBox: `0 0 ${past.points.length - 1} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img',
-        'aria-label': `${label} lately, ${show(most)} at most`,
+        'aria-label': `Recent history of ${label}, maximum ${show(most)}`,
         onPointerMove: this.point, onPointerLeave: () => this.setState({ at: null }),
       }, h('path', { class: 'area', d: line(past.points, most, true) }), h('path', { d: line(past.points, most, false) }),
       at === null ? null : h('path', { class: 'cursor', d: `M${at} 0V${HEIGHT}` }))));
   }
 }
 
-/** Gaps stay gaps. @param {(number | null)[]} points @param {number} most @param {boolean} closed */
+/** Builds the SVG path; missing points leave gaps. @param {(number | null)[]} points @param {number} most @param {boolean} closed */
 function line(points, most, closed) {
   let path = '';
   let from = -1;

@@ -2,28 +2,28 @@ import { count } from './format.js';
 import { plain } from './resp.js';
 import { call, everywhere } from './session.js';
 
-/** Farther behind a follower is worth a word. */
+/** A follower with a larger lag is reported as behind. */
 const BEHIND_ENTRIES = 10_000;
 
 /**
- * @typedef {{node: import('./session.js').Node, status: any}} Member status: null if it does not answer
+ * @typedef {{node: import('./session.js').Node, status: any}} Member status: null if the node is unreachable
  * @typedef {{state: 'leads' | 'follows' | 'behind' | 'down', lag: number}} Replica
  * @typedef {{id: number, slots: string, leader: Member | undefined, at: any, replicas: Map<string, Replica>}} Group
  */
 
-/** All nodes as they are now. @returns {Promise<Member[]>} */
+/** Returns the current status of all nodes. @returns {Promise<Member[]>} */
 export async function members() {
   const said = await everywhere('BALSA', 'STATUS');
   return said.map(({ node, reply }) => ({ node, status: reply instanceof Error ? null : plain(reply) }));
 }
 
-/** What bounds the memory of each node; 0: nothing, or the user may not know. @returns {Promise<{bytes: number, refuses: boolean}>} */
+/** Returns maxmemory of each node; 0 if unlimited or the user may not read it. @returns {Promise<{bytes: number, refuses: boolean}>} */
 export async function limit() {
   const said = await call('CONFIG', 'GET', 'maxmemory', 'maxmemory-policy').then(plain, () => ({}));
   return { bytes: Number(said.maxmemory ?? 0), refuses: said['maxmemory-policy'] === 'noeviction' };
 }
 
-/** Each group as its leader sees it, and if there is none as anybody does. @param {Member[]} all @returns {Group[]} */
+/** Returns each group as reported by its leader, or by any replica if it has none. @param {Member[]} all @returns {Group[]} */
 export function groups(all) {
   /** @type {Map<number, Group>} */
   const found = new Map();
@@ -54,13 +54,13 @@ function replica(group, member) {
   return { state: lag > BEHIND_ENTRIES ? 'behind' : 'follows', lag };
 }
 
-/** What needs somebody, in sentences. @param {Member[]} all @param {{bytes: number, refuses: boolean}} memory @returns {string[]} */
+/** Returns a sentence for each problem that needs attention. @param {Member[]} all @param {{bytes: number, refuses: boolean}} memory @returns {string[]} */
 export function complaints(all, memory) {
   const said = all.filter((member) => member.status === null)
-    .map((member) => `${title(member.node.name)} does not answer.`);
+    .map((member) => `${title(member.node.name)} is unreachable.`);
   for (const group of groups(all)) {
     if (group.leader === undefined && all.length > 1) {
-      said.push(`Group ${group.id} has no leader that can be asked: its keys cannot be used.`);
+      said.push(`Group ${group.id} has no reachable leader: its keys are unavailable.`);
     }
     for (const member of all) {
       const its = group.replicas.get(member.node.id);
@@ -78,11 +78,11 @@ export function complaints(all, memory) {
       said.push(`${title(node.name)}: ${status['durability-warning']}.`);
     }
     if (status?.['backup-trouble']) {
-      said.push(`${title(node.name)} can write no backup: ${status['backup-trouble']}`);
+      said.push(`${title(node.name)} cannot write backups: ${status['backup-trouble']}`);
     }
     const full = memory.bytes === 0 ? 0 : (status?.['used-bytes'] ?? 0) / memory.bytes;
     if (full > 0.9 && memory.refuses) {
-      said.push(`${title(node.name)} uses ${Math.round(100 * full)} % of maxmemory: writes are refused when it is full.`);
+      said.push(`${title(node.name)} uses ${Math.round(100 * full)} % of maxmemory: writes are rejected at the limit.`);
     }
   }
   return said;

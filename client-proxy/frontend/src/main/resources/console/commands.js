@@ -1,11 +1,11 @@
 import { plain } from './resp.js';
 
 /**
- * What the server says of its commands.
+ * Command metadata from the server.
  * @typedef {{name: string, summary: string, syntax: string, reads: boolean}} Command
  */
 
-/** Of what does not say that it only reads, this does. */
+/** Commands that modify nothing but lack the readonly flag. */
 const READERS = new Set(['ping', 'echo', 'hello', 'auth', 'select', 'info', 'time', 'role', 'lastsave', 'wait', 'lolwut',
   'acl cat', 'acl dryrun', 'acl getuser', 'acl help', 'acl list', 'acl log', 'acl users', 'acl whoami',
   'balsa at', 'balsa backups', 'balsa digest', 'balsa events', 'balsa help', 'balsa history', 'balsa keys', 'balsa slow', 'balsa status',
@@ -50,13 +50,13 @@ function readOnly(table, names) {
   return names;
 }
 
-/** The command that a line begins with, however it goes on. @param {Map<string, Command>} commands @param {string} line */
+/** Finds the command that a line starts with, ignoring its arguments. @param {Map<string, Command>} commands @param {string} line */
 export function find(commands, line) {
   const [first = '', second = ''] = line.trim().toLowerCase().split(/\s+/);
   return commands.get(`${first} ${second}`) ?? commands.get(first);
 }
 
-/** As in the manual: [] what may be left out, | what excludes each other. @param {any[]} given @returns {string} */
+/** Formats arguments as the Redis manual does: [] is optional, | separates alternatives. @param {any[]} given @returns {string} */
 function syntax(given) {
   return given.map((argument) => {
     const token = argument.token === undefined ? '' : argument.token || '""';

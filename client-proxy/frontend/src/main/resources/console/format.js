@@ -6,7 +6,7 @@ export function count(number) {
   return COUNT.format(typeof number === 'bigint' ? number : Number(number));
 }
 
-/** Three figures at most. @param {number | string} number */
+/** Formats a size with at most three digits. @param {number | string} number */
 export function bytes(number) {
   let size = Number(number);
   let unit = 0;

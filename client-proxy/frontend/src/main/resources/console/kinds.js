@@ -1,11 +1,11 @@
 /**
- * How each type of key is read in pages, and changed. Elements are rows of bytes; what has no command for a change has
- * null there.
+ * The commands that page through and modify each data type. Elements are rows of byte strings. An operation that a type
+ * does not support is null.
  * @typedef {{columns: string[], size: string, put: ((key: Uint8Array, row: Uint8Array[]) => Word[]) | null,
  *   drop: ((key: Uint8Array, row: Uint8Array[]) => Word[]) | null, read: (call: Call, key: Uint8Array, from: string) => Promise<Page>}} Kind
  * @typedef {string | number | Uint8Array} Word
  * @typedef {(...words: Word[]) => Promise<any>} Call
- * @typedef {{rows: Uint8Array[][], next: string}} Page next: where the following page begins, empty at the end
+ * @typedef {{rows: Uint8Array[][], next: string}} Page next: the cursor of the next page, empty at the end
  */
 
 const PAGE = 100;

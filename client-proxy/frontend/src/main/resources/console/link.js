@@ -1,11 +1,11 @@
 import { Reader, RespError, joined, request } from './resp.js';
 
 const FRAME_BYTES = 512 << 10;
-const CUT = 'The connection was closed before the reply came.';
+const CUT = 'The connection was closed before the reply arrived.';
 
 /**
- * A connection to the server: a client like any other, whose bytes come through a WebSocket. What is called at once, or
- * before it is open, leaves together.
+ * An ordinary client connection, carried over a WebSocket. Commands issued in the same task, or before the socket is
+ * open, are pipelined.
  */
 export class Link {
   /** @type {{resolve: (reply: any) => void, reject: (why: Error) => void}[]} */
@@ -21,7 +21,7 @@ export class Link {
     const socket = new WebSocket(address);
     socket.binaryType = 'arraybuffer';
     this.socket = socket;
-    /** Called once, when the connection has ended. */
+    /** Called once, when the connection has closed. */
     this.onClose = () => {};
     const reader = new Reader((reply) => {
       const call = this.#waiting.shift();
@@ -37,11 +37,11 @@ export class Link {
       this.#send();
     };
     socket.onmessage = (event) => reader.feed(new Uint8Array(event.data));
-    socket.onclose = () => this.#end(opened ? CUT : 'The server does not answer.');
+    socket.onclose = () => this.#end(opened ? CUT : 'Cannot connect to the server.');
   }
 
   /**
-   * The reply to a command; an error of the server's is thrown.
+   * Sends a command and returns its reply. An error reply rejects the promise.
    * @param {...(string | number | Uint8Array)} words
    * @returns {Promise<any>}
    */

@@ -20,14 +20,14 @@ const VIEWS = {
   groups: { name: 'Groups', view: Groups },
   memory: { name: 'Memory', view: Memory },
   keys: { name: 'Keys', view: Keys },
-  slow: { name: 'Slow', view: Slow },
+  slow: { name: 'Slow log', view: Slow },
   clients: { name: 'Clients', view: Clients },
   users: { name: 'Users', view: Users },
   backups: { name: 'Backups', view: Backups },
   command: { name: 'Command line', view: CommandLine },
 };
 
-/** The view and what it is about, as the address says. */
+/** Parses the view and its argument from the URL fragment. */
 function place() {
   const [, view = '', about = ''] = /^#?\/?([a-z]*)\/?(.*)$/.exec(location.hash) ?? [];
   return { view: view in VIEWS ? view : 'overview', about };
@@ -78,7 +78,7 @@ class App extends Component {
       h('header', { class: 'top' }, h('a', { class: 'brand', href: '#/overview' }, 'Balsa'),
         h('nav', { 'aria-label': 'Views' }, Object.entries(VIEWS).map(([key, { name }]) => h('a', {
           key, href: `#/${key}`, 'aria-current': key === view ? 'page' : undefined,
-          // On a phone there is no room for all of them.
+          // On a phone, the links do not all fit.
           ref: (/** @type {HTMLElement | null} */ link) => key === view && link?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
         }, name))),
         h('label', { class: 'switch' }, h('input', {
@@ -90,7 +90,7 @@ class App extends Component {
         }), 'Allow changes'),
         h('button', { class: 'plain', onClick: this.leave, title: 'Log out' }, session.user || 'default')),
       h('main', {}, h('h1', { class: 'unseen' }, VIEWS[view].name), phase === 'connecting' && problem
-        ? h('p', { class: 'problem', role: 'status' }, `${problem} Trying again.`)
+        ? h('p', { class: 'problem', role: 'status' }, `${problem} Reconnecting.`)
         : h(VIEWS[view].view, { key: view, about, changes })),
     ];
   }

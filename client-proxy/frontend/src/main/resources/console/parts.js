@@ -3,21 +3,21 @@ import { escaped, text } from './bytes.js';
 
 /** @typedef {import('./lib/preact.module.js').ComponentChildren} Children */
 
-/** More escapes than this are not worth an element each. */
+/** Longer runs of escapes get no element per escape. */
 const LONG = 4000;
 
-/** What takes long to say is asked for less often: at most this part of the time. */
+/** Slow queries are polled less often, so that they take at most this fraction of the time. */
 const ASKING_PART = 0.05;
 
-/** But not more seldom than that: a node that stands still makes answers late, too, and then people look. */
+/** The limit of that backoff, in intervals: a stalled node also delays replies, just when operators are watching. */
 const TURNS_MAX = 5;
 
 /**
- * What is asked again and again while the tab is seen. All pages ask at the same moments, because the server answers
- * those who ask together once. Who extends it says what {@link Live#load} gives.
+ * A view that polls while its tab is visible. All pages poll at the same wall-clock times, because the server computes
+ * one reply for simultaneous requests. Subclasses implement {@link Live#load}.
  */
 export class Live extends Component {
-  /** Milliseconds. */
+  /** The polling interval, in milliseconds. */
   every = 2000;
   #stopped = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -41,7 +41,7 @@ export class Live extends Component {
     }
   };
 
-  /** Asks now; the next time is counted from here. */
+  /** Polls immediately and schedules the next poll. */
   async refresh() {
     clearTimeout(this.#timer);
     const from = Date.now();
@@ -62,13 +62,13 @@ export class Live extends Component {
     return null;
   }
 
-  /** @returns {Promise<object>} the state that changes */
+  /** @returns {Promise<object>} the state update */
   load() {
     return Promise.resolve({});
   }
 }
 
-/** Bytes for people: what is no text has its bytes marked. @param {{value: Uint8Array, most?: number}} props */
+/** Displays bytes as text, or with highlighted escapes if they are binary. @param {{value: Uint8Array, most?: number}} props */
 export function Bytes({ value, most = 200 }) {
   const cut = value.length > most ? value.subarray(0, most) : value;
   const rest = value.length > most ? h('span', { class: 'quiet' }, ' …') : null;
@@ -80,7 +80,7 @@ export function Bytes({ value, most = 200 }) {
   return h('span', { class: 'bytes' }, parts.map((part, i) => (i % 2 ? h('span', { class: 'escape' }, breakable(part)) : part)), rest);
 }
 
-/** Lines end between escapes, not within them. @param {string} escapes */
+/** Allows line breaks between escapes, not within them. @param {string} escapes */
 function breakable(escapes) {
   return escapes.length > LONG ? escapes : escapes.match(/.{4}/g)?.flatMap((escape) => [escape, h('wbr', null)]);
 }
@@ -91,14 +91,14 @@ export function Problem({ error }) {
 }
 
 /**
- * @typedef {{name: string, number?: boolean, wide?: boolean, hidden?: boolean}} Column wide: left out where there is no room
+ * @typedef {{name: string, number?: boolean, wide?: boolean, hidden?: boolean}} Column wide: hidden on narrow screens
  * @param {{label: string, columns: Column[], rows: {key: string | number, cells: Children[], class?: string}[],
  *   empty?: string}} props
  */
 export function Table({ label, columns, rows, empty }) {
   const look = columns.map((column) => [column.number ? 'number' : '', column.wide ? 'wide' : ''].join(' ').trim());
   if (rows.length === 0) {
-    return h('p', { class: 'quiet' }, empty ?? 'Nothing.');
+    return h('p', { class: 'quiet' }, empty ?? 'No entries.');
   }
   return h('div', { class: 'scroll', tabIndex: 0, role: 'region', 'aria-label': label }, h('table', {},
     h('thead', {}, h('tr', {}, columns.map((column, i) => h('th', { scope: 'col', class: look[i] },
@@ -120,14 +120,14 @@ export function Search({ label, value, onInput, hint, type = 'search' }) {
   });
 }
 
-/** @param {{label: string, value: string, choices: string[], onChoose: (value: string) => void, any?: string}} props any: stands for no choice */
+/** @param {{label: string, value: string, choices: string[], onChoose: (value: string) => void, any?: string}} props any: the label of the empty choice */
 export function Choice({ label, value, choices, onChoose, any }) {
   return h('select', {
     'aria-label': label, value, onChange: (/** @type {any} */ event) => onChoose(event.currentTarget.value),
   }, any === undefined ? null : h('option', { value: '' }, any), choices.map((one) => h('option', { key: one }, one)));
 }
 
-/** What a state looks like, also for who sees no colours. */
+/** The symbol of each state, so that colour is not the only cue. */
 export const MARKS = { leads: '●', follows: '○', behind: '◐', down: '✕' };
 
 /** @param {{state: keyof typeof MARKS, children?: Children}} props */
@@ -136,13 +136,13 @@ export function Mark({ state, children }) {
 }
 
 /**
- * Parts of a whole, drawn to scale; a part's name is there for who points at it.
+ * A stacked bar, drawn to scale, with the names of its parts in a tooltip.
  * @param {{parts: {name: string, size: number}[], whole: number, show?: (size: number) => string}} props
  */
 export function Bar({ parts, whole, show }) {
   const said = parts.filter((part) => part.size > 0).map((part) => `${part.name} ${show?.(part.size) ?? `${Math.round(100 * part.size / (whole || 1))} %`}`);
   let at = 0;
-  return h('svg', { class: 'bar', viewBox: '0 0 100 1', preserveAspectRatio: 'none', role: 'img', 'aria-label': said.join(', ') || 'nothing' },
+  return h('svg', { class: 'bar', viewBox: '0 0 100 1', preserveAspectRatio: 'none', role: 'img', 'aria-label': said.join(', ') || 'empty' },
     h('title', {}, said.join(', ')), parts.map((part, i) => {
       const width = 100 * part.size / (whole || 1);
       at += width;
@@ -150,7 +150,7 @@ export function Bar({ parts, whole, show }) {
     }));
 }
 
-/** A button that asks once more. */
+/** A button that requires a second click to confirm. */
 export class Sure extends Component {
   state = { asking: false };
 
@@ -169,6 +169,6 @@ export class Sure extends Component {
         no();
         onSure();
       },
-    }, `${name}, surely`);
+    }, `Confirm: ${name}`);
   }
 }

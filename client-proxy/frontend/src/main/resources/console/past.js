@@ -5,11 +5,11 @@ const HOUR_SECONDS = 3600;
 const NEWS_SECONDS = 60;
 
 /**
- * @typedef {{step: number, last: number, points: (number | null)[]}} Line last: when the newest was, in seconds since 1970
+ * @typedef {{step: number, last: number, points: (number | null)[]}} Line last: the time of the newest point, in seconds since 1970
  * @typedef {{step: number, last: number, figures: Record<string, number[]>}} Told
  */
 
-/** The last hour of all nodes together: asked for once, then only what is new. */
+/** The metric history of all nodes for the last hour. It is fetched once and then updated incrementally. */
 export class Past {
   /** @type {Map<string, Told>} */
   #nodes = new Map();
@@ -18,7 +18,7 @@ export class Past {
     const said = await everywhere('BALSA', 'HISTORY', this.#nodes.size === 0 ? HOUR_SECONDS : NEWS_SECONDS);
     for (const { node, reply } of said) {
       const news = reply instanceof Error ? null : plain(reply);
-      // Who has just started has nothing to tell yet.
+      // A node that has just started has no history yet.
       if (news !== null && news.figures.requests.length > 0) {
         const known = this.#nodes.get(node.id);
         this.#nodes.set(node.id, known === undefined ? news : joined(known, news));
@@ -26,14 +26,14 @@ export class Past {
     }
   }
 
-  /** What a node said of the end of a line; nothing if it has not. @param {string} node @param {string} figure @param {Line} line */
+  /** Returns a node's value at the last point of a line, or 0 if it has none. @param {string} node @param {string} figure @param {Line} line */
   newest(node, figure, line) {
     const told = this.#nodes.get(node);
     return told === undefined ? 0 : Math.max(0, at(told, figure, line.last));
   }
 
   /**
-   * All nodes together, up to where each has said something that still says anything.
+   * Aggregates all nodes, up to the latest time for which every node that is still reporting has a value.
    * @param {string} figure
    * @param {(a: number, b: number) => number} together
    * @returns {Line}
@@ -52,7 +52,7 @@ export class Past {
   }
 }
 
-/** What a node said of a moment, -1 if nothing. @param {Told} told @param {string} figure @param {number} seconds */
+/** Returns a node's value at a time, or -1 if it has none. @param {Told} told @param {string} figure @param {number} seconds */
 function at(told, figure, seconds) {
   const points = told.figures[figure];
   return points[points.length - 1 - (told.last - seconds) / told.step] ?? -1;

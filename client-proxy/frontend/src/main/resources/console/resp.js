@@ -7,7 +7,7 @@ const CR = 13;
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
 
-/** What the server replied with a minus in front. */
+/** An error reply. */
 export class RespError extends Error {
   /** The first word: NOPERM, WRONGPASS, ERR. */
   get code() {
@@ -15,7 +15,7 @@ export class RespError extends Error {
   }
 }
 
-/** A map in the order in which it came. Its keys may be bytes. */
+/** A map that keeps the order of the reply. Its keys may be bytes. */
 export class Pairs {
   /** @param {[Value, Value][]} entries */
   constructor(entries) {
@@ -23,11 +23,11 @@ export class Pairs {
   }
 }
 
-/** A message that nobody asked for. */
+/** An out-of-band push message. */
 class Push extends Array {}
 
 /**
- * A request.
+ * Encodes a request.
  * @param {(string | number | Uint8Array)[]} words
  * @returns {Uint8Array<ArrayBuffer>}
  */
@@ -52,7 +52,7 @@ export function joined(parts) {
   return whole;
 }
 
-/** Makes replies of a stream of bytes. A reply may come in any number of pieces: what was read is not read again. */
+/** An incremental reply parser. A reply may arrive in any number of chunks; parsed elements are not parsed again. */
 export class Reader {
   /** @param {(reply: Value) => void} onReply */
   constructor(onReply) {
@@ -61,7 +61,7 @@ export class Reader {
     this.bytes = new Uint8Array(1 << 16);
     this.at = 0;
     this.end = 0;
-    /** @type {{kind: string, left: number, items: any[]}[]} collections that are not complete, the outermost first */
+    /** @type {{kind: string, left: number, items: any[]}[]} incomplete collections, outermost first */
     this.open = [];
   }
 
@@ -89,7 +89,7 @@ export class Reader {
   }
 
   /**
-   * The next value that is no collection, or undefined while it is not all there.
+   * Returns the next scalar or empty collection, or undefined if more input is needed.
    * @returns {{value: Value} | undefined}
    */
   #item() {
@@ -156,7 +156,7 @@ function simple(kind, line) {
     case '#': return line === 't';
     case '_':
     case '$': return null;
-    default: throw new Error(`no reply begins with ${kind}`);
+    default: throw new Error(`unknown RESP type ${kind}`);
   }
 }
 
@@ -172,7 +172,7 @@ function collection(kind, items) {
 }
 
 /**
- * A reply about the server, whose bytes are text: maps become objects.
+ * Converts a textual reply: bytes become strings, and maps become objects.
  * @param {Value} value
  * @returns {any}
  */

@@ -2,24 +2,24 @@ import { Link } from './link.js';
 import { RespError, plain } from './resp.js';
 
 /**
- * Who is logged in, and the connection that the views share. The password stays in this page's memory.
+ * The current user, and the connection that the views share. The password stays in this page's memory.
  * @type {{user: string, link: Link | null, nodes: Node[], changes: boolean}}
  */
 export const session = { user: '', link: null, nodes: [], changes: false };
 
 /** @typedef {{id: string, host: string, port: number, name: string}} Node */
-/** @typedef {{node: Node, reply: any}} Said what a node replied, or the error */
+/** @typedef {{node: Node, reply: any}} Said a node's reply or error */
 
 /** @type {string[]} */
 let credentials = [];
-/** Whether the user may not ask other nodes: he is not refused it again and again. */
+/** True if the user may not query other nodes; avoids repeated ACL denials. */
 let alone = false;
-/** Done when it is known which nodes there are. */
+/** Resolves when the list of nodes is loaded. */
 let known = Promise.resolve();
 
 /**
- * A connection of its own with the same rights.
- * @returns {{link: Link, greeted: Promise<any>}} takes commands at once; greeted: fails if the server refuses who comes
+ * Opens a separate connection as the same user.
+ * @returns {{link: Link, greeted: Promise<any>}} link: accepts commands immediately; greeted: rejects if authentication fails
  */
 export function connect() {
   const link = new Link();
@@ -29,9 +29,9 @@ export function connect() {
 }
 
 /**
- * Opens the shared connection, which takes commands from then on: they leave with the greeting. Throws what the server
- * says if name or password are wrong, or are needed.
- * @param {string} [name] without one: as before
+ * Opens the shared connection, which accepts commands immediately and pipelines them behind HELLO. Throws the server's
+ * error if the credentials are wrong or missing.
+ * @param {string} [name] if omitted, the previous credentials are used
  * @param {string} [password]
  */
 export async function login(name, password = '') {
@@ -54,7 +54,7 @@ export async function login(name, password = '') {
   }
 }
 
-/** The first connection: it opens while the rest of the page is still on its way. */
+/** The first connection, opened while the rest of the page is still loading. */
 export const first = login();
 first.catch(() => {});
 
@@ -64,7 +64,7 @@ export function logout() {
   session.link = null;
 }
 
-/** Which nodes there are; none if the user may not know. @param {Link} link */
+/** Loads the list of nodes, which is empty if the user lacks permission. @param {Link} link */
 async function learn(link) {
   const status = await link.call('BALSA', 'STATUS').then(plain, () => ({ nodes: [] }));
   session.nodes = status.nodes.map((/** @type {any} */ node, /** @type {number} */ i) => ({
@@ -74,7 +74,7 @@ async function learn(link) {
 }
 
 /**
- * The reply to a command, see {@link Link#call}.
+ * Sends a command on the shared connection; see {@link Link#call}.
  * @param {...(string | number | Uint8Array)} words
  * @returns {Promise<any>}
  */
@@ -83,8 +83,8 @@ export function call(...words) {
 }
 
 /**
- * What every node replies to a command about itself. Where there is one node, or nodes cannot be asked, it is that of
- * the process behind this page.
+ * Runs a command on every node. If there is only one node, or the nodes cannot be queried, it runs on the process that
+ * serves this page.
  * @param {...(string | number)} words
  * @returns {Promise<Said[]>}
  */
@@ -96,7 +96,7 @@ export async function everywhere(...words) {
         .map((/** @type {any[]} */ [id, reply]) => [plain(id), reply]));
       const same = replies.size === session.nodes.length && session.nodes.every((node) => replies.has(node.id));
       if (!same && session.link !== null) {
-        // One has come, or gone.
+        // A node has joined or left.
         known = learn(session.link);
         await known;
       }

@@ -8,13 +8,13 @@ const SHOWN_MAX = 50;
 
 /**
  * @typedef {{node: import('../session.js').Node, place: string, 'log-millis': number, copying: number, trouble: string,
- *   backups: [string, number, number][]}} Kept backups: id, moment and bytes of each, the newest first
+ *   backups: [string, number, number][]}} Kept backups: id, time and size of each, newest first
  */
 
-/** The backups that the cluster keeps by itself, and how to get them back. */
+/** The cluster's scheduled backups, and the commands that restore them. */
 export class Backups extends Live {
   every = 5000;
-  /** @type {{kept?: Kept, settings?: Record<string, string>, error?: Error}} kept: by the node whose turn it is */
+  /** @type {{kept?: Kept, settings?: Record<string, string>, error?: Error}} kept: the reply of the node that writes the backups */
   state = {};
 
   async load() {
@@ -38,7 +38,7 @@ export class Backups extends Live {
     const { kept, settings, error } = this.state;
     return h('div', {}, h(Problem, { error }), settings === undefined ? null
       : kept !== undefined ? [this.#backups(kept, settings), restoring(kept)]
-      : settings['backup-to'] ? h(Section, { title: 'Backups' }, h('p', { role: 'status' }, `No node keeps them in ${settings['backup-to']} yet.`))
+      : settings['backup-to'] ? h(Section, { title: 'Backups' }, h('p', { role: 'status' }, `No node is writing backups to ${settings['backup-to']} yet.`))
       : none());
   }
 
@@ -48,16 +48,16 @@ export class Backups extends Live {
     const log = settings['backup-log'] !== 'no';
     return h(Section, {
       title: 'Backups', aside: this.props.changes ? h(Sure, { name: 'Back up now', onSure: this.now }) : null,
-    }, kept.trouble ? h('p', { class: 'problem', role: 'alert' }, `✕ Nothing could be written to ${kept.place}: ${kept.trouble}`) : null,
+    }, kept.trouble ? h('p', { class: 'problem', role: 'alert' }, `✕ Cannot write to ${kept.place}: ${kept.trouble}`) : null,
     h('dl', { class: 'figures' },
-      figure(newest === undefined ? 'none yet' : ago(newest[1]), `newest backup; a new one each ${settings['backup-every']}`),
-      log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'newest change that is kept')
-        : figure('not kept', 'changes in between: backup-log is no'),
-      figure(settings['backup-retention'] || 'for ever', 'backups are kept')),
-    h('p', { class: 'later', role: 'status' }, `${kept.copying ? 'One is being written now' : 'They are written'} by ${kept.node.name} to ${kept.place}.`),
+      figure(newest === undefined ? 'none yet' : ago(newest[1]), `latest backup; taken every ${settings['backup-every']}`),
+      log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'latest archived change')
+        : figure('not archived', 'changes between backups (backup-log is no)'),
+      figure(settings['backup-retention'] || 'unlimited', 'retention')),
+    h('p', { class: 'later', role: 'status' }, `${kept.copying ? 'A backup is being written' : 'Backups are written'} by ${kept.node.name} to ${kept.place}.`),
     h(Table, {
-      label: 'Backups', empty: 'There is none yet.',
-      columns: [{ name: 'moment' }, { name: 'size', number: true }, { name: 'id' }],
+      label: 'Backups', empty: 'No backups yet.',
+      columns: [{ name: 'time' }, { name: 'size', number: true }, { name: 'id' }],
       rows: kept.backups.map(([id, millis, size]) => ({ key: id, cells: [clock(millis), bytes(size), h('code', {}, id)] })),
     }));
   }
@@ -73,24 +73,24 @@ function ago(millis) {
   return `${span(Math.max(0, Math.round((Date.now() - millis) / 1000)))} ago`;
 }
 
-/** Lines for a shell. @param {Kept} kept */
+/** Example shell commands for a restore. @param {Kept} kept */
 function restoring(kept) {
   const place = /^[\w/:.@-]+$/.test(kept.place) ? kept.place : `'${kept.place.replaceAll('\'', '\'\\\'\'')}'`;
   const moment = new Date(kept.backups[0]?.[1] ?? Date.now()).toISOString().replace(/\.\d+/, '');
   return h(Section, { title: 'How to restore' }, h('dl', { class: 'recipes' },
-    recipe('What a command deleted', `balsa restore ${place} --before FLUSHALL --into HOST:PORT --missing-only`),
-    recipe('A moment, as a file for redis-server', `balsa restore ${place} --at ${moment} --rdb then.rdb`),
-    recipe('Everything, into an empty cluster', `balsa restore ${place} --into HOST:PORT`),
-    recipe('Whether the newest can be read', `balsa backup verify ${place}`)));
+    recipe('Recover the keys that a command deleted', `balsa restore ${place} --before FLUSHALL --into HOST:PORT --missing-only`),
+    recipe('Export a point in time as an RDB file for redis-server', `balsa restore ${place} --at ${moment} --rdb then.rdb`),
+    recipe('Restore everything into an empty cluster', `balsa restore ${place} --into HOST:PORT`),
+    recipe('Verify the latest backup', `balsa backup verify ${place}`)));
 }
 
 function none() {
-  return h(Section, { title: 'Backups' }, h('p', {}, 'The cluster keeps no backups: what FLUSHALL or a program deletes is gone.'),
+  return h(Section, { title: 'Backups' }, h('p', {}, 'Backups are not configured. Data deleted by FLUSHALL or by an application cannot be recovered.'),
     h('dl', { class: 'recipes' },
-      recipe('Keep them from now on, and each change behind them', 'CONFIG SET backup-to /backups/prod'),
-      recipe('After the next start, too', 'CONFIG REWRITE'),
-      recipe('Or one, now, from a shell', 'balsa backup now /backups/prod')),
-    h('p', { class: 'quiet' }, 'It is a folder that every node has at the same path, or s3://bucket/name.'));
+      recipe('Enable scheduled backups and archiving of changes', 'CONFIG SET backup-to /backups/prod'),
+      recipe('Keep the setting across restarts', 'CONFIG REWRITE'),
+      recipe('Or take a single backup from a shell', 'balsa backup now /backups/prod')),
+    h('p', { class: 'quiet' }, 'The destination is a directory that every node has at the same path, or s3://bucket/name.'));
 }
 
 /** @param {string} what @param {string} command */

@@ -6,7 +6,7 @@ import { call, everywhere, session } from '../session.js';
 /** @typedef {Record<string, string> & {where: string}} Client */
 
 const SHOWN_MAX = 500;
-/** What processes of the cluster call themselves among each other. */
+/** The lib-name of the cluster's internal connections. */
 const LINK = 'balsa-front';
 
 export class Clients extends Live {
@@ -43,14 +43,14 @@ export class Clients extends Live {
         + (found.length > SHOWN_MAX ? `, the first ${SHOWN_MAX} are shown` : '')),
     h(Table, {
       label: 'Clients',
-      columns: [{ name: 'address' }, { name: 'user' }, { name: 'name' }, { name: 'at', wide: true }, { name: 'last command' },
-        { name: 'idle', number: true }, { name: 'age', number: true, wide: true }, { name: 'waiting', number: true, wide: true },
-        { name: 'library', wide: true }, ...(changes ? [{ name: 'change', hidden: true }] : [])],
+      columns: [{ name: 'address' }, { name: 'user' }, { name: 'name' }, { name: 'node', wide: true }, { name: 'last command' },
+        { name: 'idle', number: true }, { name: 'age', number: true, wide: true }, { name: 'output buffer', number: true, wide: true },
+        { name: 'library', wide: true }, ...(changes ? [{ name: 'actions', hidden: true }] : [])],
       rows: found.slice(0, SHOWN_MAX).map((client) => ({
         key: `${client.where} ${client.id}`,
         cells: [client.addr, client.user, client.name, client.where, client.cmd.replace('|', ' '), span(client.idle), span(client.age),
           bytes(client.omem), `${client['lib-name'] ?? ''} ${client['lib-ver'] ?? ''}`,
-          ...(changes ? [h(Sure, { name: 'Close', onSure: () => this.close(client) })] : [])],
+          ...(changes ? [h(Sure, { name: 'Disconnect', onSure: () => this.close(client) })] : [])],
       })),
     })));
   }

@@ -7,16 +7,16 @@ import { connect, session } from '../session.js';
 
 const KEPT_MAX = 100;
 const ITEMS_MAX = 1000;
-/** What a slip would cost too much: its name is typed once more. */
+/** Destructive commands, which are confirmed by typing their name again. */
 const DEAR = /^(flushall|flushdb|swapdb|shutdown|debug|(script|function) +flush|(del|unlink) +\S+ +\S)/i;
 const OTHERS = /^(subscribe|psubscribe|ssubscribe|monitor)$/i;
 
-/** What was typed and answered; it stays while the page does. @type {{id: number, line: string, reply: any, millis: number}[]} */
+/** The commands and their replies, kept until the page is closed. @type {{id: number, line: string, reply: any, millis: number}[]} */
 const said = [];
 /** @type {import('../link.js').Link | null} */
 let own = null;
 
-/** A command line like redis-cli's, on a connection of its own: MULTI and SELECT are nobody else's. */
+/** A command line like redis-cli's, on a separate connection, so that MULTI and SELECT do not affect other views. */
 export class CommandLine extends Component {
   /** @type {{line: string, commands: Map<string, import('../commands.js').Command>, busy: boolean, back: number, dear: string}} */
   state = { line: '', commands: new Map(), busy: false, back: 0, dear: '' };
@@ -62,10 +62,10 @@ export class CommandLine extends Component {
   async #answer(line) {
     const given = words(line);
     if (OTHERS.test(line.split(/\s/, 1)[0])) {
-      throw new Error('Messages without an end are for redis-cli.');
+      throw new Error('The console does not support streaming commands. Use redis-cli.');
     }
     if (!session.changes && find(this.state.commands, line)?.reads !== true) {
-      throw new Error('This may change something. Switch "Allow changes" on first.');
+      throw new Error('This command may modify data or settings. Turn on "Allow changes" first.');
     }
     if (own === null) {
       const { link, greeted } = connect();
@@ -112,11 +112,11 @@ export class CommandLine extends Component {
         onInput: (/** @type {any} */ event) => this.setState({ line: event.currentTarget.value }),
       })),
       h('p', { id: 'help', class: 'help', role: 'status' }, dear !== ''
-        ? h('b', {}, `${dear}: this cannot be undone. Type ${name(dear)} to go on, Escape to leave it.`)
+        ? h('b', {}, `${dear}: this cannot be undone. Type ${name(dear)} to confirm, or press Escape to cancel.`)
         : known !== undefined
         ? [h('code', {}, h('b', {}, known.name.toUpperCase()), ' ', known.syntax), h('br', null), known.summary]
         : some.length > 0 ? ['Tab completes: ', h('code', {}, some.slice(0, 12).map((one) => one.name).join('  '))]
-        : 'As in redis-cli: words in quotes, \\x00 for a byte, arrows for what was typed before.'));
+        : 'As in redis-cli: quote arguments with spaces, type \\x00 for a byte, use the arrow keys for history.'));
   }
 }
 
@@ -131,7 +131,7 @@ function matching(commands, line) {
   return begun === '' ? [] : [...commands.values()].filter((command) => command.name.startsWith(begun));
 }
 
-/** A reply as redis-cli shows it. @param {{value: any}} props @returns {any} */
+/** Renders a reply as redis-cli does. @param {{value: any}} props @returns {any} */
 function Reply({ value }) {
   if (value instanceof Error) {
     return h('div', { class: 'problem' }, value instanceof RespError ? '(error) ' : '✕ ', value.message);

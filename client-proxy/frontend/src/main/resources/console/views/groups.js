@@ -5,7 +5,7 @@ import { Live, Mark, Problem, Section, Table } from '../parts.js';
 
 /** @typedef {import('../cluster.js').Member} Member */
 
-const WORDS = { leads: () => 'leads', down: () => 'down', follows: behind, behind };
+const WORDS = { leads: () => 'leader', down: () => 'down', follows: behind, behind };
 
 export class Groups extends Live {
   /** @type {{members?: Member[], error?: Error}} */
@@ -18,7 +18,7 @@ export class Groups extends Live {
   render() {
     const all = this.state.members ?? [];
     return h('div', {}, h(Problem, { error: this.state.error }), all.length === 0 ? null : h(Section, { title: 'Groups' },
-      h('p', { class: 'quiet' }, 'Each group keeps its slots on several nodes. A write is answered when most of them have it on disk.'),
+      h('p', { class: 'quiet' }, 'Each group replicates its slots on several nodes. A write is acknowledged once a majority has it on disk.'),
       h(Table, {
         label: 'Groups',
         columns: [{ name: 'group' }, { name: 'slots' }, ...all.map((member) => ({ name: member.node.name })),
@@ -37,5 +37,5 @@ export class Groups extends Live {
 
 /** @param {number} lag */
 function behind(lag) {
-  return lag === 0 ? 'follows' : `${count(lag)} behind`;
+  return lag === 0 ? 'follower' : `${count(lag)} behind`;
 }

@@ -6,16 +6,16 @@ import { Bytes, Problem, Search, Section, Sure, Table } from '../parts.js';
 import { plain } from '../resp.js';
 import { call } from '../session.js';
 
-/** What is longer is shown in part, and not edited: it would have to be sent whole. */
+/** Longer values are truncated and read-only, because saving sends the whole value. */
 const EDITED_MAX_BYTES = 256 << 10;
 const PIECE_BYTES = 1 << 20;
 const ENCODER = new TextEncoder();
 
-/** One key, whatever it holds. */
+/** The detail view of a key of any type. */
 export class Key extends Component {
   /**
    * @type {{type: string, ttl: number, size: number, memory: number, value: Uint8Array, rows: Uint8Array[][], next: string,
-   *   error: Error | null, edited: Uint8Array[] | null, deadline: string, looks: number}} edited: the element that is
+   *   error: Error | null, edited: Uint8Array[] | null, deadline: string, looks: number}} edited: the element being edited
    */
   state = {
     type: '', ttl: -1, size: 0, memory: 0, value: new Uint8Array(), rows: [], next: '', error: null, edited: null, deadline: '', looks: 0,
@@ -55,7 +55,7 @@ export class Key extends Component {
     }
   }
 
-  /** The whole value as a file, in pieces. */
+  /** Downloads the whole value as a file, reading it in chunks. */
   save = async () => {
     const pieces = [];
     for (let at = 0; at < this.state.size; at += PIECE_BYTES) {
@@ -72,7 +72,7 @@ export class Key extends Component {
     const { type, ttl, size, memory, error } = this.state;
     const { name, changes } = this.props;
     if (type === 'none') {
-      return h(Section, { title: h(Bytes, { value: name }) }, h('p', { class: 'quiet' }, 'There is no such key.'),
+      return h(Section, { title: h(Bytes, { value: name }) }, h('p', { class: 'quiet' }, 'The key does not exist.'),
         changes ? h(Editor, {
           label: 'Value', value: new Uint8Array(), action: 'Save as string',
           onSave: (/** @type {Uint8Array} */ value) => this.change(['SET', name, value]),
@@ -81,7 +81,7 @@ export class Key extends Component {
     return type === '' ? h('section', {}, h(Problem, { error })) : h(Section, {
       title: h(Bytes, { value: name }), aside: h('a', { href: '#/keys', class: 'back' }, 'All keys'),
     }, h('p', { class: 'quiet' }, [type, type === 'string' ? bytes(size) : many(size, 'element'), memory ? `${bytes(memory)} in memory` : '',
-      ttl < 0 ? 'no deadline' : `${span(ttl)} left`].filter(Boolean).join(' · ')),
+      ttl < 0 ? 'no expiry' : `expires in ${span(ttl)}`].filter(Boolean).join(' · ')),
     h(Problem, { error }), type === 'string' ? this.#string() : this.#elements(), changes ? this.#actions() : null);
   }
 
@@ -92,7 +92,7 @@ export class Key extends Component {
       key: looks, label: 'Value', value, action: 'Save', readOnly: !this.props.changes || part,
       onSave: (/** @type {Uint8Array} */ news) => this.change(['SET', this.props.name, news, 'KEEPTTL']),
     }), part ? h('p', { class: 'quiet' }, `The first ${bytes(value.length)} are shown.`) : null,
-    h('p', { class: 'line' }, h('button', { onClick: this.save }, 'Save as file'))];
+    h('p', { class: 'line' }, h('button', { onClick: this.save }, 'Download'))];
   }
 
   #elements() {
@@ -100,12 +100,12 @@ export class Key extends Component {
     const { name, changes } = this.props;
     const kind = KINDS[type];
     if (kind === undefined) {
-      return h('p', {}, 'This type is not shown here.');
+      return h('p', {}, 'The console cannot display this type.');
     }
     const { put, drop } = kind;
     return [h(Table, {
       label: 'Elements',
-      columns: [...kind.columns.map((column) => ({ name: column })), ...(changes ? [{ name: 'change', hidden: true }] : [])],
+      columns: [...kind.columns.map((column) => ({ name: column })), ...(changes ? [{ name: 'actions', hidden: true }] : [])],
       rows: rows.map((row, i) => ({
         key: i,
         cells: [...(type === 'stream' ? [h(Bytes, { value: row[0] }), fields(row.slice(1))] : row.map((value) => h(Bytes, { value }))),
@@ -128,9 +128,9 @@ export class Key extends Component {
         event.preventDefault();
         void this.change(['EXPIRE', name, deadline]);
       },
-    }, h(Search, { type: 'text', label: 'Seconds to live', value: deadline, onInput: (seconds) => this.setState({ deadline: seconds }) }),
-    h('button', { disabled: !/^\d+$/.test(deadline) }, 'Set deadline'),
-    ttl < 0 ? null : h('button', { type: 'button', onClick: () => this.change(['PERSIST', name]) }, 'Keep for ever'),
+    }, h(Search, { type: 'text', label: 'TTL in seconds', value: deadline, onInput: (seconds) => this.setState({ deadline: seconds }) }),
+    h('button', { disabled: !/^\d+$/.test(deadline) }, 'Set TTL'),
+    ttl < 0 ? null : h('button', { type: 'button', onClick: () => this.change(['PERSIST', name]) }, 'Remove TTL'),
     h('span', { class: 'grows' }), h(Sure, { name: 'Delete key', onSure: () => this.change(['DEL', name]).then(onGone) }));
   }
 }
@@ -140,7 +140,7 @@ function fields(given) {
   return given.map((value, i) => [h(Bytes, { value }), i % 2 === 0 ? ': ' : i < given.length - 1 ? ', ' : '']);
 }
 
-/** Adds an element, or changes the one given: its name stays, its value is edited. */
+/** Adds an element, or edits the value of an existing one. */
 class Element extends Component {
   /** @type {{first: string}} */
   state = { first: '' };
@@ -151,7 +151,7 @@ class Element extends Component {
     const named = columns.length > 1 && columns[0] !== 'index';
     const first = row?.[0] ?? (named ? ENCODER.encode(this.state.first) : new Uint8Array());
     return h('div', { class: 'element' },
-      h('h3', {}, row === null ? `Add a ${named || columns.length === 1 ? columns[0] : columns[1]}` : ['Change ', h(Bytes, { value: row[0] })]),
+      h('h3', {}, row === null ? `Add a ${named || columns.length === 1 ? columns[0] : columns[1]}` : ['Edit ', h(Bytes, { value: row[0] })]),
       row === null && named ? h(Search, {
         type: 'text', label: `New ${columns[0]}`, value: this.state.first, onInput: (name) => this.setState({ first: name }),
       }) : null,
@@ -162,7 +162,7 @@ class Element extends Component {
   }
 }
 
-/** Bytes to type: text as it is, anything else as escapes. What nobody touched is sent back as it came. */
+/** Edits bytes as text, or as escapes if they are binary. An unedited value is saved byte for byte. */
 export class Editor extends Component {
   /** @param {any} props */
   constructor(props) {
@@ -199,6 +199,6 @@ export class Editor extends Component {
       onCancel ? h('button', { type: 'button', onClick: onCancel }, 'Cancel') : null,
       h('label', { class: 'switch' }, h('input', {
         type: 'checkbox', checked: escapes, onChange: this.switch, disabled: escapes && text(this.#bytes(true), true) === null,
-      }), 'as escapes, \\x00 for a byte')));
+      }), 'Show escapes (\\x00 for a byte)')));
   }
 }

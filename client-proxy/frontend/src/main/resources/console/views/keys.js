@@ -7,7 +7,7 @@ import { Key } from './key.js';
 
 const FOUND_MAX = 200;
 const SCANNED = 1000;
-/** So long a search may take before it asks whether to go on. */
+/** A search stops after this time and offers to continue. */
 const PATIENCE_MILLIS = 1500;
 const ORDER = new Intl.Collator('en', { numeric: true });
 const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'];
@@ -15,7 +15,7 @@ const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'];
 export class Keys extends Component {
   /** @type {{pattern: string, type: string, keys: {name: Uint8Array, type: string}[], cursor: string, busy: boolean, error?: Error | null, make: string}} */
   state = { pattern: '', type: '', keys: [], cursor: '0', busy: false, make: '' };
-  /** Of the newest search: what an older one finds is not wanted any more. */
+  /** The number of the latest search. Results of older searches are discarded. */
   turn = 0;
 
   componentDidMount() {
@@ -25,7 +25,7 @@ export class Keys extends Component {
     }
   }
 
-  /** An address may ask for what begins alike: "?user:". @param {{about: string}} before */
+  /** The URL may name a key prefix: "?user:". @param {{about: string}} before */
   componentDidUpdate(before) {
     const { about } = this.props;
     if (about !== before.about && about.startsWith('?')) {
@@ -80,8 +80,8 @@ export class Keys extends Component {
       h('ul', { class: 'keys', 'aria-label': 'Keys', 'aria-busy': busy }, keys.map((key) => h('li', { key: toAddress(key.name) },
         h('a', { href: `#/keys/${toAddress(key.name)}`, 'aria-current': open && same(open, key.name) ? 'true' : undefined },
           h(Bytes, { value: key.name, most: 120 }), h('span', { class: 'quiet' }, key.type))))),
-      h('p', { class: 'quiet', role: 'status' }, busy ? 'Looking' : found(keys.length, cursor !== '0'),
-        cursor === '0' || busy ? null : h('button', { onClick: () => this.more(cursor, keys) }, 'Look for more')),
+      h('p', { class: 'quiet', role: 'status' }, busy ? 'Searching' : found(keys.length, cursor !== '0'),
+        cursor === '0' || busy ? null : h('button', { onClick: () => this.more(cursor, keys) }, 'Find more')),
       !changes ? null : h('form', {
         class: 'line', onSubmit: (/** @type {Event} */ event) => {
           event.preventDefault();
@@ -89,12 +89,12 @@ export class Keys extends Component {
         },
       }, h('div', { class: 'grows' }, h(Search, { type: 'text', label: 'Name of a new key', value: make, onInput: (typed) => this.setState({ make: typed }) })),
       h('button', { disabled: make === '' }, 'Add key'))),
-    open === null ? h('p', { class: 'quiet hint' }, 'Choose a key to see what it holds.')
+    open === null ? h('p', { class: 'quiet hint' }, 'Select a key to see its value.')
       : h(Key, { key: about, name: open, changes, onGone: this.find }));
   }
 }
 
-/** @param {number} number @param {boolean} more whether there may be */
+/** @param {number} number @param {boolean} more whether the scan is incomplete */
 function found(number, more) {
-  return more ? `${number} found so far. ` : number === 0 ? 'No key is called so.' : `${number} found.`;
+  return more ? `${number} found so far. ` : number === 0 ? 'No matching keys.' : `${number} found.`;
 }

@@ -13,5 +13,5 @@ export function Login({ problem, onLogin }) {
   h('label', {}, 'Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password', autofocus: true })),
   h('p', { role: 'alert', class: 'problem' }, problem),
   h('button', { class: 'main' }, 'Log in'),
-  h('p', { class: 'quiet' }, 'The users are those of the store: what you may do here is what you may do with redis-cli.')));
+  h('p', { class: 'quiet' }, 'Log in as an ACL user. The same permissions apply as in redis-cli.')));
 }

@@ -9,15 +9,15 @@ const PREFIXES_MAX = 300;
 const SHOWN_MAX = 40;
 
 /**
- * @typedef {{id: string, name: Uint8Array, keys: number, bytes: number, lasting: number}} Prefix id: its name for an address
+ * @typedef {{id: string, name: Uint8Array, keys: number, bytes: number, lasting: number}} Prefix id: the name, encoded for a URL
  * @typedef {{name: Uint8Array, database: number, type: string, bytes: number}} Large
  * @typedef {{keys: number, counted: number, bytes: number, millis: number, missing: number, prefixes: Prefix[], largest: Large[]}} Counts
  */
 
-/** What takes the memory. The server counts keys by the way; this page only asks what it knows. */
+/** Memory usage by key prefix. The server collects the statistics in the background; this view only reads them. */
 export class Memory extends Live {
   every = 5000;
-  /** @type {{counts?: Counts, error?: Error, open: Set<string>, all: boolean}} open: prefixes whose parts are shown */
+  /** @type {{counts?: Counts, error?: Error, open: Set<string>, all: boolean}} open: the expanded prefixes */
   state = { open: new Set(), all: false };
 
   async load() {
@@ -49,10 +49,10 @@ export class Memory extends Live {
     return h('div', {}, h(Problem, { error }), h(Section, { title: 'Memory' },
       h('p', {}, `${bytes(counts.bytes)} in ${many(counts.keys, 'key')}`, h('span', { class: 'quiet' }, `. ${how(counts)}`)),
       h(Table, {
-        label: 'Memory by how names begin',
-        empty: 'No names of keys begin alike.',
-        columns: [{ name: 'keys that begin with' }, { name: 'memory', number: true }, { name: 'share', wide: true }, { name: 'keys', number: true },
-          { name: 'average', number: true, wide: true }, { name: 'without deadline', number: true, wide: true }],
+        label: 'Memory by key prefix',
+        empty: 'No keys share a prefix.',
+        columns: [{ name: 'prefix' }, { name: 'memory', number: true }, { name: 'share', wide: true }, { name: 'keys', number: true },
+          { name: 'average', number: true, wide: true }, { name: 'without TTL', number: true, wide: true }],
         rows: (all ? rows : rows.slice(0, SHOWN_MAX)).map(({ prefix, depth, parts }) => ({
           key: prefix.id,
           cells: [this.#name(prefix, depth, folds ? parts : -1), bytes(prefix.bytes),
@@ -83,7 +83,7 @@ export class Memory extends Live {
       h('a', { href: `#/keys/?${prefix.id}`, title: 'Show these keys' }, h(Bytes, { value: prefix.name, most: 80 })));
   }
 
-  /** In the order of a tree, without what is folded. @param {Prefix[]} prefixes */
+  /** Returns the rows in tree order, without the children of collapsed prefixes. @param {Prefix[]} prefixes */
   #rows(prefixes) {
     /** @type {Map<string, Prefix[]>} */
     const below = new Map();
@@ -104,11 +104,11 @@ export class Memory extends Live {
   }
 }
 
-/** How far the figures can be trusted. @param {Counts} counts */
+/** Describes the accuracy of the statistics. @param {Counts} counts */
 function how(counts) {
   const ago = span(Math.max(0, Math.round((Date.now() - counts.millis) / 1000)));
-  const missing = counts.missing > 0 ? ` Of a prefix up to ${bytes(counts.missing)} may be missing: there are very many.` : '';
-  return (counts.counted >= counts.keys ? `Counted ${ago} ago.` : `Estimated from ${count(counts.counted)} of them; counting goes on.`) + missing;
+  const missing = counts.missing > 0 ? ` There are too many prefixes to track, so each may be undercounted by up to ${bytes(counts.missing)}.` : '';
+  return (counts.counted >= counts.keys ? `Counted ${ago} ago.` : `Estimated from ${count(counts.counted)} keys; the count is in progress.`) + missing;
 }
 
 /** @param {import('../resp.js').Pairs} reply @returns {Counts} */
@@ -121,7 +121,7 @@ function read(reply) {
   };
 }
 
-/** All nodes together; each tells of what it leads. @param {Counts[]} parts @returns {Counts} */
+/** Sums the statistics of all nodes. Each node reports the groups that it leads. @param {Counts[]} parts @returns {Counts} */
 function sum(parts) {
   /** @type {Map<string, Prefix>} */
   const prefixes = new Map();

@@ -13,7 +13,7 @@ import { everywhere, session } from '../session.js';
  */
 
 const EVENTS_SHOWN = 12;
-/** What changes slowly is asked for each so many times. */
+/** Slowly changing data is fetched once in this many polls. */
 const SLOWLY = 3;
 
 export class Overview extends Live {
@@ -46,8 +46,8 @@ export class Overview extends Live {
     const mean = { ...micros, points: micros.points.map((point, i) => (point === null ? null : point / (requests.points[i] || 1))) };
     const keys = groups(all).reduce((sum, group) => sum + group.at.keys, 0);
     return h('dl', { class: 'figures' },
-      h(Chart, { label: 'requests a second', value: count(requests.points.at(-1) ?? 0), past: requests, show: count }),
-      h(Chart, { label: 'average request', value: duration(last(micros) / (last(requests) || 1)), past: mean, show: duration }),
+      h(Chart, { label: 'requests per second', value: count(requests.points.at(-1) ?? 0), past: requests, show: count }),
+      h(Chart, { label: 'average latency', value: duration(last(micros) / (last(requests) || 1)), past: mean, show: duration }),
       h(Chart, {
         label: `${max > 0 ? `of ${bytes(max)}` : 'used'} by ${many(keys, 'key')}`, past: this.past.line('used-bytes', Math.max), show: bytes,
         value: max > 0 ? `${Math.round(100 * used / max)} %` : bytes(used),
@@ -58,7 +58,7 @@ export class Overview extends Live {
   /** @param {Member[]} all */
   #complaints(all) {
     const said = complaints(all, this.state.memory);
-    return h('div', { class: 'state', 'aria-live': 'polite' }, said.length === 0 ? h('p', {}, '● All is well.')
+    return h('div', { class: 'state', 'aria-live': 'polite' }, said.length === 0 ? h('p', {}, '● The cluster is healthy.')
       : said.map((sentence) => h('p', { class: 'problem', key: sentence }, '✕ ', sentence)));
   }
 
@@ -68,8 +68,8 @@ export class Overview extends Live {
     const requests = this.past.line('requests');
     return h(Section, { title: 'Nodes' }, h(Table, {
       label: 'Nodes',
-      columns: [{ name: 'node' }, { name: 'address' }, { name: 'leads', number: true }, { name: 'requests/s', number: true },
-        { name: 'clients', number: true }, { name: 'process', number: true, wide: true }, { name: 'up for', number: true, wide: true },
+      columns: [{ name: 'node' }, { name: 'address' }, { name: 'groups led', number: true }, { name: 'requests/s', number: true },
+        { name: 'clients', number: true }, { name: 'RSS', number: true, wide: true }, { name: 'uptime', number: true, wide: true },
         { name: 'version', wide: true }],
       rows: all.map(({ node, status }) => ({
         key: node.id, class: status === null ? 'bad' : '', cells: status === null ? [node.name, `${node.host}:${node.port}`, '✕ down']
@@ -82,25 +82,25 @@ export class Overview extends Live {
 
   #events() {
     const events = this.state.events ?? [];
-    return events.length === 0 ? null : h(Section, { title: 'What happened' }, h('ol', { class: 'events' },
+    return events.length === 0 ? null : h(Section, { title: 'Recent events' }, h('ol', { class: 'events' },
       events.slice(0, EVENTS_SHOWN).map((event) => h('li', { key: `${event.millis} ${event.text}` },
         h('time', {}, clock(event.millis)), ' ', event.text))));
   }
 }
 
-/** Of the last minute. @param {import('../past.js').Line} line */
+/** Returns the sum over the last minute. @param {import('../past.js').Line} line */
 function last(line) {
   return line.points.slice(-12).reduce((/** @type {number} */ sum, point) => sum + (point ?? 0), 0);
 }
 
-/** Of all nodes, the newest first; none if they cannot be asked. @returns {Promise<Event[]>} */
+/** Returns the events of all nodes, newest first, or none if the query fails. @returns {Promise<Event[]>} */
 async function happened() {
   const said = await everywhere('BALSA', 'EVENTS', EVENTS_SHOWN).catch(() => []);
   return said.flatMap(({ node, reply }) => (reply instanceof Error ? [] : plain(reply))
     .map((/** @type {any[]} */ [millis, , text]) => ({ millis, text: named(text, node.name) }))).sort((a, b) => b.millis - a.millis);
 }
 
-/** Nodes are called as everywhere on the page. @param {string} text @param {string} here */
+/** Replaces node addresses with the names used elsewhere on the page. @param {string} text @param {string} here */
 function named(text, here) {
   return session.nodes.reduce((known, node) => known.replace(`${node.host}:${node.port} `, `${node.name} `), text.replace('this node', here));
 }

@@ -5,11 +5,11 @@ import { call, everywhere } from '../session.js';
 import { plain } from '../resp.js';
 
 const ENTRIES_MAX = 128;
-/** What processes of the cluster, and this page, ask each other. */
+/** Internal commands of the cluster and of this page. */
 const INTERNAL = /^balsa$/i;
-/** What the server calls the steps of a request, and people. */
-const STEPS = { queue: 'queue', log: 'log', sync: 'disk', majority: 'other nodes', apply: 'waiting', run: 'running', reply: 'reply' };
-/** A step is worth a word from this part of the whole on. */
+/** Maps the server's names for the phases of a request to labels. */
+const STEPS = { queue: 'queue', log: 'log', sync: 'disk', majority: 'replication', apply: 'apply queue', run: 'execution', reply: 'reply' };
+/** A phase is listed if it takes at least this fraction of the total. */
 const WORTH = 0.2;
 
 /**
@@ -41,17 +41,17 @@ export class Slow extends Live {
   /** @param {Request[]} requests */
   #requests(requests) {
     const limit = this.state.limits['slow-request-millis'];
-    return h(Section, { title: 'Slow requests' }, h('p', { class: 'quiet' }, limit === '0' ? 'None are kept: slow-request-millis is 0.'
-      : `What took ${limit === undefined ? 'long' : `${limit} ms or longer`} from arrival to reply.`),
+    return h(Section, { title: 'Slow requests' }, h('p', { class: 'quiet' }, limit === '0' ? 'Recording is disabled: slow-request-millis is 0.'
+      : `Requests that took ${limit === undefined ? 'a long time' : `${limit} ms or longer`} from arrival to reply.`),
     h(Table, {
       label: 'Slow requests',
-      empty: 'No request was slow.',
-      columns: [{ name: 'time' }, { name: 'took', number: true }, { name: 'request, and where its time went' },
+      empty: 'No slow requests.',
+      columns: [{ name: 'time' }, { name: 'duration', number: true }, { name: 'request and time breakdown' },
         { name: 'client', wide: true }, { name: 'node', wide: true }],
       rows: requests.slice(0, ENTRIES_MAX).map((one) => ({
         key: one.id,
         cells: [clock(one.millis), duration(one.micros), [h('code', {}, one.words.map(shown)),
-          one.others === 0 ? null : h('span', { class: 'quiet' }, ` and ${many(one.others, 'other')} at that time`),
+          one.others === 0 ? null : h('span', { class: 'quiet' }, ` and ${many(one.others, 'other')} at the same time`),
           h(Bar, { parts: one.steps, whole: one.micros, show: duration }), h('span', { class: 'quiet' }, most(one))], one.client, one.node],
       })),
     }));
@@ -60,13 +60,13 @@ export class Slow extends Live {
   /** @param {any[]} entries */
   #commands(entries) {
     const limit = this.state.limits['slowlog-log-slower-than'];
-    return h(Section, { title: 'Slow commands' }, h('p', { class: 'quiet' }, limit === undefined ? 'What took long to carry out; waiting is not counted.'
-      : Number(limit) < 0 ? 'Nothing is noted: slowlog-log-slower-than is negative.'
-      : `What took longer than ${duration(Number(limit))} to carry out; waiting is not counted.`),
+    return h(Section, { title: 'Slow commands' }, h('p', { class: 'quiet' }, limit === undefined ? 'Commands that were slow to execute, excluding wait time.'
+      : Number(limit) < 0 ? 'Recording is disabled: slowlog-log-slower-than is negative.'
+      : `Commands that took longer than ${duration(Number(limit))} to execute, excluding wait time.`),
     h(Table, {
       label: 'Slow commands',
-      empty: 'Nothing was slow.',
-      columns: [{ name: 'time' }, { name: 'took', number: true }, { name: 'command' }, { name: 'client', wide: true }, { name: 'node', wide: true }],
+      empty: 'No slow commands.',
+      columns: [{ name: 'time' }, { name: 'duration', number: true }, { name: 'command' }, { name: 'client', wide: true }, { name: 'node', wide: true }],
       rows: entries.map((entry) => ({
         key: entry.id,
         cells: [clock(entry.seconds * 1000), duration(entry.micros), h('code', {}, entry.words.map(shown)), entry.client, entry.node.name],
@@ -84,7 +84,7 @@ function request([millis, micros, steps, words, address, name, others], node) {
   };
 }
 
-/** The steps that count, the longest first. @param {Request} one */
+/** Lists the significant phases, longest first. @param {Request} one */
 function most(one) {
   return one.steps.filter((step) => step.size >= WORTH * one.micros).sort((a, b) => b.size - a.size)
     .map((step) => `${step.name} ${duration(step.size)}`).join(', ');

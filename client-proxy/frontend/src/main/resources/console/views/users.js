@@ -39,9 +39,9 @@ export class Users extends Live {
   render() {
     const { users, denied, error } = this.state;
     return h('div', {}, h(Problem, { error }), users === undefined ? null : [this.#users(users), this.#question(users),
-      h(Section, { title: 'Refused lately' }, h(Table, {
-        label: 'Refused lately', empty: 'Nobody was refused anything.',
-        columns: [{ name: 'user' }, { name: 'what' }, { name: 'why' }, { name: 'times', number: true }, { name: 'last' }],
+      h(Section, { title: 'Recent ACL denials' }, h(Table, {
+        label: 'Recent ACL denials', empty: 'No denials.',
+        columns: [{ name: 'user' }, { name: 'object' }, { name: 'reason' }, { name: 'count', number: true }, { name: 'last seen' }],
         rows: (denied ?? []).map((one) => ({
           key: one['entry-id'] ?? `${one.username} ${one.object}`,
           cells: [one.username, one.object, one.reason, one.count, one['timestamp-last-updated'] ? clock(one['timestamp-last-updated']) : ''],
@@ -55,10 +55,10 @@ export class Users extends Live {
     const changes = this.props.changes;
     return h(Section, { title: 'Users' }, h(Table, {
       label: 'Users',
-      columns: [{ name: 'user' }, { name: 'login' }, { name: 'may' }, ...(changes ? [{ name: 'change', hidden: true }] : [])],
+      columns: [{ name: 'user' }, { name: 'login' }, { name: 'permissions' }, ...(changes ? [{ name: 'actions', hidden: true }] : [])],
       rows: users.map((one) => ({
         key: one.name,
-        cells: [one.name, one.on ? one.open ? '◐ without a password' : '● by password' : '✕ off', h('code', {}, one.rules),
+        cells: [one.name, one.on ? one.open ? '◐ no password' : '● password' : '✕ disabled', h('code', {}, one.rules),
           ...(changes ? [h('span', { class: 'actions' }, h('button', { onClick: () => this.setState({ name: one.name, rules: one.rules }) }, 'Edit'),
             one.name === 'default' ? null : h(Sure, { name: 'Delete', onSure: () => this.change('DELUSER', one.name) }))] : [])],
       })),
@@ -67,22 +67,22 @@ export class Users extends Live {
       h('div', { class: 'grows' }, h(Search, {
         type: 'text', label: 'Rules', hint: 'on >password ~app:* +@read', value: rules, onInput: (text) => this.setState({ rules: text }),
       })),
-      h('button', { class: 'main', disabled: name === '' }, users.some((one) => one.name === name) ? 'Change user' : 'Add user')),
+      h('button', { class: 'main', disabled: name === '' }, users.some((one) => one.name === name) ? 'Update user' : 'Add user')),
     h(Problem, { error: failed }));
   }
 
   /** @param {User[]} users */
   #question(users) {
-    return h('form', { class: 'line', onSubmit: this.ask }, h('span', {}, 'May'),
+    return h('form', { class: 'line', onSubmit: this.ask }, h('span', {}, 'Can'),
       h(Choice, { label: 'User', value: this.state.who, choices: users.map((one) => one.name), onChoose: (who) => this.setState({ who, answer: '' }) }),
       h('span', {}, 'run'), h('div', { class: 'grows' }, h(Search, {
         type: 'text', label: 'Command', hint: 'get other:1', value: this.state.asked, onInput: (text) => this.setState({ asked: text, answer: '' }),
       })),
-      h('button', { disabled: this.state.asked.trim() === '' }, 'Ask'), h('output', {}, this.state.answer));
+      h('button', { disabled: this.state.asked.trim() === '' }, 'Check'), h('output', {}, this.state.answer));
   }
 }
 
-/** Of "user NAME on nopass ~* +@all"; what passwords hash to is nobody's business. @param {string} line @returns {User} */
+/** Parses "user NAME on nopass ~* +@all", omitting password hashes. @param {string} line @returns {User} */
 function user(line) {
   const [, name, ...rules] = line.split(' ');
   return {

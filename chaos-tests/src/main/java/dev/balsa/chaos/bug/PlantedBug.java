@@ -26,21 +26,21 @@ import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An agent of the JVM that changes a few instructions of a node as its classes are loaded.
+ * A Java agent that plants a bug in a node by rewriting a few instructions as its classes are loaded.
  *
  * <pre>
- *   stale-reads    ReadRounds: asks nobody whether this replica still leads, or how far the log is
- *   lost-ack       Pending: an unknown outcome is answered like a success
- *   double-apply   BatchRefusal, NodeLink: an unknown outcome is taken for "not executed", so the front sends it again
- *   forgets-void   Loans: a command runs although its keys were given back
- *   passes-loans   SlotLockQueue, CommandSlots: nobody waits for keys that are lent
- *   returns-early  CrossGroupTransaction: the keys are given back before the command has run
- *   resumes-blind  Senders: a new leader says that no write of a lost link has run
- *   drops-changes  GroupEffects: writes are missing in the change stream
+ *   stale-reads    ReadRounds: reads skip ReadIndex, so neither leadership nor the commit index is confirmed
+ *   lost-ack       Pending: an unknown outcome is reported as a success
+ *   double-apply   BatchRefusal, NodeLink: an unknown outcome counts as "not executed", so the frontend retries
+ *   forgets-void   TransactionTable: a transaction commits although it was aborted and its keys were released
+ *   passes-loans   SlotLockQueue, CommandSlots: commands do not wait for slot locks
+ *   returns-early  CrossGroupTransaction: the slot locks are released before the commit
+ *   resumes-blind  SessionTable: session recovery reports that no write of a lost connection was executed
+ *   drops-changes  GroupEffects: writes are missing from the change feed
  * </pre>
  */
 public final class PlantedBug {
-    /** Not a changed instruction but a setting: nodes answer before the disk has what they say. */
+    /** A bug planted by configuration instead of bytecode: nodes acknowledge writes before they are on disk. */
     public static final String NO_FSYNC = "no-fsync";
 
     private static final List<String> NAMES = List.of("stale-reads", "lost-ack", "double-apply", "forgets-void",
@@ -53,24 +53,25 @@ public final class PlantedBug {
 
     private PlantedBug() {}
 
-    /** @throws IllegalArgumentException if it is neither empty nor one there is */
+    /** @throws IllegalArgumentException if the name is neither empty nor a known bug */
     public static void check(String name) {
         if (!name.isEmpty() && !NAMES.contains(name)) {
-            throw new IllegalArgumentException("no bug '" + name + "'; there are " + String.join(", ", NAMES));
+            throw new IllegalArgumentException("unknown bug '" + name + "'; expected one of " + String.join(
+                    ", ", NAMES));
         }
     }
 
     /**
-     * Options of a JVM that is to have a bug, or {@link Tripwire#AGENT}.
+     * Returns the JVM options that plant the named bug, or that install {@link Tripwire#AGENT}.
      *
-     * @param directory where the agent may be written to
+     * @param directory the directory for the agent's jar
      */
     public static List<String> options(String name, Path directory) throws IOException {
         Path jar = directory.toAbsolutePath().resolve("agent.jar");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(new Attributes.Name("Premain-Class"), PlantedBug.class.getName());
-        // The classes themselves are on the node's class path.
+        // The jar holds only a manifest; the classes are on the node's class path.
         try (OutputStream out = Files.newOutputStream(jar)) {
             new JarOutputStream(out, manifest).close();
         }
@@ -133,12 +134,12 @@ public final class PlantedBug {
         };
     }
 
-    /** A method that always answers the same. */
+    /** Makes the named method return a constant. */
     private static ClassTransform always(String name, int answer) {
         return first(name, code -> code.loadConstant(answer).ireturn());
     }
 
-    /** A method that does something else first. */
+    /** Inserts instructions at the start of the named method. */
     private static ClassTransform first(String name, Consumer<CodeBuilder> instructions) {
         return ClassTransform.transformingMethodBodies(method -> method.methodName().equalsString(name),
                 new CodeTransform() {

@@ -7,22 +7,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Has a process stand still at a step of a move or of a command over several groups, so that a fault can hit right
- * there. The harness lays a file named after the step; the first process that comes by renames it to its own id, and
- * waits until the file is gone.
+ * Pauses a process at a given step of a slot migration or cross-group transaction, so that a fault can be injected
+ * exactly there. The harness creates a file named after the step. The first process to reach the step renames the file
+ * to its own process id and waits until the file is deleted.
  */
 public final class Tripwire {
-    /** The name of the agent that has nodes and proxies look for such files. */
+    /** The name of the agent that makes nodes and proxies check for tripwire files. */
     public static final String AGENT = "tripwire";
-    /** The system property that says in which directory. */
+    /** The system property that names the directory of the tripwire files. */
     public static final String DIRECTORY = "balsa.chaos.tripwires";
-    /** Before the id of the process that stands still. */
+    /** The file name prefix before the id of the paused process. */
     public static final String HIT = "hit-";
     private static final String FRONTEND = "dev/balsa/proxy/twophase/CrossGroupTransaction";
     private static final String GROUP = "dev/balsa/node/command/server/TwoPhaseCommitCommands";
     private static final String MOVING = "dev/balsa/node/reshard/";
 
-    /** Where a process can be stopped: at the beginning of a method. */
+    /** The points at which a process can be paused. Each is the start of a method. */
     public enum Step {
         PARTICIPANT_AT_PREPARE(GROUP, "prepare"),
         PROXY_BEFORE_COMMIT(FRONTEND, "commit"),
@@ -37,9 +37,9 @@ public final class Tripwire {
         BEFORE_GIVEN(MOVING + "SlotMigration", "end"),
         BEFORE_MAP("dev/balsa/node/controller/MetadataStore", "compareAndSetMap");
 
-        /** Those of a command over several groups. */
+        /** The steps of a cross-group transaction. */
         public static final List<Step> OF_TRANSACTIONS = List.copyOf(EnumSet.range(PARTICIPANT_AT_PREPARE, PARTICIPANT_AT_RELEASE));
-        /** Those of slots that move. */
+        /** The steps of a slot migration. */
         public static final List<Step> OF_MOVES = List.copyOf(EnumSet.range(BEFORE_TAKE, BEFORE_MAP));
 
         final String type;
@@ -53,7 +53,7 @@ public final class Tripwire {
 
     private Tripwire() {}
 
-    /** Called by the changed classes. */
+    /** Called by the instrumented classes. */
     public static void pass(String step) {
         File laid = new File(System.getProperty(DIRECTORY), step);
         File hit = new File(laid.getParentFile(), HIT + ProcessHandle.current().pid());

@@ -4,18 +4,18 @@ import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftGroup;
 import java.nio.charset.StandardCharsets;
 
-/** What a node does instead of the right thing. Stateless. */
+/** The faulty code that planted bugs call. Stateless. */
 public final class WrongTurns {
     private WrongTurns() {}
 
-    /** A read that asks nobody. */
+    /** Allows a read without confirming leadership. */
     public static void readAtOnce(RaftGroup group, RaftGroup.ReadDone done) {
         if (group.leadership().term() >= 0) {
             done.ready(0);
         }
     }
 
-    /** A write of which nobody knows is answered as if it had been done. */
+    /** Acknowledges a write whose outcome is unknown. */
     public static void acknowledge(Request request) {
         boolean status = request.spec().name().equalsIgnoreCase("SET");
         byte[] reply = (status ? "+OK\r\n" : ":1\r\n").getBytes(StandardCharsets.ISO_8859_1);

@@ -1,6 +1,6 @@
 /**
- * Bugs planted into the nodes of a test cluster, to see that they are found; the product's own classes stay as they
- * are.
+ * Bugs that are planted in the nodes of a test cluster to verify that the checkers find them. The production classes
+ * are not modified on disk.
  */
 @NullMarked
 package dev.balsa.chaos.bug;

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whatever a client asks, it is answered in time, and never by "internal error". Immutable.
+ * Checks that every request is answered in time and never with "internal error". Immutable.
  *
- * @param effects judges what was done besides
+ * @param effects the checker for the effects of the operations
  */
 public record Answers(Checker effects) implements Checker {
-    /** How the reason of an operation begins whose client waited as long as it was willing to. */
+    /** The prefix of the error of an operation that timed out. */
     public static final String NONE = "no answer";
 
     private static final String INTERNAL = "internal error";
-    /** The first ones say it all. */
+    /** The maximum number of errors to report. */
     private static final int TOLD_MAX = 10;
 
-    /** Whether an error says that a command failed in a way that no client has brought about. */
+    /** Returns whether an error reports an internal failure rather than a client's mistake. */
     public static boolean isInternal(String error) {
         return error.contains(INTERNAL);
     }

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How well the cluster served: the share of tenths of a second in which something succeeded, the longest time without a
- * success, and how long after the last fault had healed anything still failed. Immutable.
+ * Measures availability: the share of 100 ms intervals with a successful operation, the longest time without one, and
+ * how long operations still failed after the last fault had healed. Immutable.
  *
- * @param recoveryMaxMillis how long after the last fault operations may fail
+ * @param recoveryMaxMillis the time after the last fault during which operations may fail
  */
 public record Availability(long recoveryMaxMillis) implements Checker {
     private static final long SLICE_NANOS = 100_000_000;
 
     /**
-     * What was found.
+     * The measured availability.
      *
-     * @param share of the time in which something succeeded, 0 to 1
-     * @param recoveryMillis from the last fault's end to the end of the last operation that did not succeed; -1 = no
-     *     fault, or nothing failed after it
+     * @param share the share of intervals with a success, from 0 to 1
+     * @param recoveryMillis the time from the end of the last fault to the end of the last unsuccessful operation; -1
+     *     if there was no fault or nothing failed after it
      */
     public record Stats(double share, long longestGapMillis, long recoveryMillis, int ok, int failed, int unknown) {}
 
@@ -30,12 +30,12 @@ public record Availability(long recoveryMaxMillis) implements Checker {
         Stats figures = stats(history);
         String summary = String.format(Locale.ROOT, "%d ok, %d failed, %d unknown; available %.1f %% of the time, "
                 + "longest gap %d ms, recovered %s", figures.ok, figures.failed, figures.unknown, figures.share * 100,
-                figures.longestGapMillis, figures.recoveryMillis < 0 ? "at once" : "in " + figures.recoveryMillis
+                figures.longestGapMillis, figures.recoveryMillis < 0 ? "immediately" : "in " + figures.recoveryMillis
                         + " ms");
         boolean late = figures.recoveryMillis > recoveryMaxMillis;
         boolean never = figures.ok == 0;
         return Verdict.of(summary, never
-                ? List.of(new Verdict.Anomaly("never available", "Nothing succeeded at all", List.of()))
+                ? List.of(new Verdict.Anomaly("never available", "No operation succeeded", List.of()))
                 : late ? List.of(new Verdict.Anomaly("late recovery", "Operations failed until "
                         + figures.recoveryMillis + " ms after the last fault had ended", lastTrouble(history)))
                         : List.of());
@@ -62,7 +62,7 @@ public record Availability(long recoveryMaxMillis) implements Checker {
                 case INVOKE -> {}
                 case OK -> successes.add(op.nanos());
                 case FAIL -> {
-                    // A refusal without a reason is the workload's own: a lock that another one holds.
+                    // A failure without a reason is part of the workload, such as a lock that another client holds.
                     failed++;
                     lastTrouble = op.error().isEmpty() ? lastTrouble : op.nanos();
                 }
@@ -99,8 +99,8 @@ public record Availability(long recoveryMaxMillis) implements Checker {
     }
 
     /**
-     * The longest time without a success that begins or ends within {@code windowMillis} after a moment: what a client
-     * saw of a fault.
+     * Returns the longest time without a success that begins or ends within {@code windowMillis} after
+     * {@code fromNanos}. This is the outage that a fault caused for clients.
      */
     public static long gapAfterMillis(History history, long fromNanos, long windowMillis) {
         long until = fromNanos + windowMillis * 1_000_000;

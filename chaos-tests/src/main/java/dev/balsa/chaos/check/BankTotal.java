@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Money moves between accounts, and {@code read} returns them all, {@code {0 100, 1 90}}: the total never changes, and
- * no account goes below zero. Immutable.
+ * Checks the bank workload. Money is transferred between accounts, and {@code read} returns all balances, as in
+ * {@code {0 100, 1 90}}. The total must never change, and no balance may be negative. Immutable.
  */
 public record BankTotal(long total) implements Checker {
     @Override

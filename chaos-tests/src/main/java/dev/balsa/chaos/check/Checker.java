@@ -2,7 +2,7 @@ package dev.balsa.chaos.check;
 
 import dev.balsa.chaos.history.History;
 
-/** Judges a whole history. Stateless. */
+/** Checks a complete history. Stateless. */
 @FunctionalInterface
 public interface Checker {
     Verdict check(History history);

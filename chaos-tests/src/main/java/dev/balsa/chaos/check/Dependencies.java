@@ -10,20 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Which transaction must come before which, and why: a graph whose cycles are anomalies (Adya). Owned by one thread.
- */
+/** The dependency graph of transactions, whose cycles are anomalies (Adya). Owned by one thread. */
 final class Dependencies {
-    /** Why one comes before another. */
+    /** The reason why one transaction precedes another. */
     enum Kind {
-        /** The other's append came after its append. */
+        /** Write-write: the second transaction appended after the first. */
         WW("appended before"),
-        /** The other read its append. */
+        /** Write-read: the second transaction read an append of the first. */
         WR("was read by"),
-        /** The other appended what it did not see. */
+        /** Read-write: the second transaction appended a value that the first did not see. */
         RW("did not see what was appended by"),
-        /** The other began after it had ended. */
-        RT("ended before the beginning of");
+        /** Real time: the second transaction began after the first had ended. */
+        RT("ended before the start of");
 
         final String words;
 
@@ -32,7 +30,7 @@ final class Dependencies {
         }
     }
 
-    /** From one transaction (by number) to the next; {@code why} says which key. */
+    /** A dependency between two transactions, identified by number; {@code why} names the key. */
     record Edge(int from, int to, Kind kind, String why) {}
 
     private final List<Map<Integer, EnumMap<Kind, Edge>>> edges = new ArrayList<>();
@@ -51,9 +49,9 @@ final class Dependencies {
     }
 
     /**
-     * The shortest cycle in each knot of transactions, of edges of the given kinds; empty if there is none.
+     * Returns the shortest cycle in each strongly connected component, using edges of the given kinds.
      *
-     * @param once kinds of which one must be in it exactly once; none = any cycle
+     * @param once the kinds of which a cycle must contain exactly one edge; if empty, any cycle qualifies
      */
     List<List<Edge>> cycles(Set<Kind> kinds, Set<Kind> once) {
         Set<Kind> all = EnumSet.copyOf(kinds);
@@ -78,7 +76,7 @@ final class Dependencies {
         return List.copyOf(shortest.values());
     }
 
-    /** The shortest way back to where {@code first} comes from, with it; empty if there is none. */
+    /** Returns the shortest cycle that starts with {@code first}, found by breadth-first search, or an empty list. */
     private List<Edge> close(Edge first, Set<Kind> kinds, int[] knots) {
         Map<Integer, Edge> reachedBy = new HashMap<>();
         ArrayDeque<Integer> next = new ArrayDeque<>(List.of(first.to));
@@ -112,7 +110,7 @@ final class Dependencies {
         return List.copyOf(path);
     }
 
-    /** Tarjan's strongly connected components, without recursion: the component's number for each transaction. */
+    /** Returns the component number of each transaction, using an iterative form of Tarjan's algorithm. */
     private int[] knots(Set<Kind> kinds) {
         int n = edges.size();
         int[] order = new int[n];

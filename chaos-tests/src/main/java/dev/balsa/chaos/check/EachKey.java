@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges each key by itself. Values are {@code [key value]}. Immutable.
+ * Checks each key independently. Values are {@code [key value]}. Immutable.
  *
- * @param checker sees the operations of one key, without it
- * @param names of the operations that it is about; others are left out
+ * @param checker receives the operations of one key, with the key removed from their values
+ * @param names the names of the operations to check; others are ignored
  */
 public record EachKey(Checker checker, Set<String> names) implements Checker {
     public EachKey {

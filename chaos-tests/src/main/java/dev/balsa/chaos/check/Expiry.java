@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code set [key millis]}, each key once, and {@code read [key value]}: a key once seen dead stays dead, is not dead
- * before its time and not alive long after it. Immutable.
+ * Checks key expiry with the operations {@code set [key millis]}, once per key, and {@code read [key value]}. A key
+ * must not expire early, must not exist long after its expiry time, and must not reappear once seen expired. Immutable.
  *
- * @param slackMillis by how much clocks may be wrong
+ * @param slackMillis the tolerated clock error
  */
 public record Expiry(long slackMillis) implements Checker {
     private static final long NANOS = 1_000_000;
@@ -40,7 +40,7 @@ public record Expiry(long slackMillis) implements Checker {
                 deaths += judge(key.getKey(), set, key.getValue(), anomalies);
             }
         }
-        return Verdict.of(sets.size() + " keys with a deadline, " + deaths + " seen dead", anomalies);
+        return Verdict.of(sets.size() + " keys with a TTL, " + deaths + " seen expired", anomalies);
     }
 
     private static void never(Value key, List<Pair> reads, List<Verdict.Anomaly> anomalies) {
@@ -52,7 +52,7 @@ public record Expiry(long slackMillis) implements Checker {
         }
     }
 
-    /** @return 1 if it was seen dead after it had certainly been set */
+    /** @return 1 if the key was seen expired after it had definitely been set, otherwise 0 */
     private int judge(Value key, Pair set, List<Pair> reads, List<Verdict.Anomaly> anomalies) {
         long millis = set.invoke().value().asList().getLast().asLong();
         long early = set.startNanos() + (millis - slackMillis) * NANOS;
@@ -61,17 +61,18 @@ public record Expiry(long slackMillis) implements Checker {
             boolean alive = !read.value().asList().getLast().isNil();
             boolean certainlySet = set.ok() && set.endIndex() < read.startIndex();
             if (alive && dead != null && dead.endIndex() < read.startIndex()) {
-                anomalies.add(new Verdict.Anomaly("risen", "Key " + Edn.write(key) + " was dead and lives again",
+                anomalies.add(new Verdict.Anomaly("resurrected",
+                        "Key " + Edn.write(key) + " reappeared after it had expired",
                         List.of(set, dead, read)));
             }
             if (alive && set.ok() && read.startNanos() > set.endNanos() + (millis + slackMillis) * NANOS) {
-                anomalies.add(new Verdict.Anomaly("dead too late", "Key " + Edn.write(key) + " lives "
-                        + (read.startNanos() - set.endNanos()) / NANOS + " ms after it was set for " + millis,
+                anomalies.add(new Verdict.Anomaly("expired too late", "Key " + Edn.write(key) + " still exists "
+                        + (read.startNanos() - set.endNanos()) / NANOS + " ms after it was set with a TTL of " + millis,
                         List.of(set, read)));
             }
             if (!alive && certainlySet && read.endNanos() < early) {
-                anomalies.add(new Verdict.Anomaly("dead too early", "Key " + Edn.write(key) + " is dead "
-                        + (read.endNanos() - set.startNanos()) / NANOS + " ms after it was set for " + millis,
+                anomalies.add(new Verdict.Anomaly("expired too early", "Key " + Edn.write(key) + " is gone "
+                        + (read.endNanos() - set.startNanos()) / NANOS + " ms after it was set with a TTL of " + millis,
                         List.of(set, read)));
             }
             if (!alive && certainlySet && (dead == null || read.endIndex() < dead.endIndex())) {

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value made of pieces, each {@code [number from blocks]}: the blocks that an operation of that number wrote, from
- * one of them on. {@code write [n blocks]} and {@code delete} replace it, {@code append [n blocks]} makes it longer,
- * {@code range [at n blocks]} writes over it from a block on, with zeros (number 0) before it if it was shorter.
- * Stateless.
+ * The model of a value made of pieces. A piece {@code [number from blocks]} is a run of the blocks that the operation
+ * with that number wrote, starting at block {@code from}. {@code write [n blocks]} and {@code delete} replace the
+ * value, and {@code append [n blocks]} extends it. {@code range [at n blocks]} overwrites it from block {@code at},
+ * padding a shorter value with zeros (number 0). Stateless.
  */
 public final class LargeValue implements Model {
     @Override
@@ -32,7 +32,7 @@ public final class LargeValue implements Model {
                     : joined(state.asList(), List.of(run(given.get(0).asLong(), 0, given.get(1).asLong())));
             case "range" -> state.equals(ANY) ? ANY
                     : over(state.asList(), given.get(0).asLong(), given.get(1).asLong(), given.get(2).asLong());
-            default -> throw new IllegalArgumentException("a large value cannot " + op.f());
+            default -> throw new IllegalArgumentException("unknown operation on a large value: " + op.f());
         };
     }
 
@@ -46,7 +46,7 @@ public final class LargeValue implements Model {
         return joined(runs, part(state, at + blocks, length));
     }
 
-    /** The blocks from one to another, without the latter. */
+    /** Returns the blocks from {@code from} (inclusive) to {@code to} (exclusive). */
     private static List<Value> part(List<Value> runs, long from, long to) {
         List<Value> part = new ArrayList<>();
         long at = 0;
@@ -62,7 +62,7 @@ public final class LargeValue implements Model {
         return part;
     }
 
-    /** As a reader sees it: zeros beside zeros are one piece. */
+    /** Concatenates pieces and merges adjacent runs of zeros, which a reader cannot tell apart. */
     private static Value joined(List<Value> before, List<Value> after) {
         List<Value> all = new ArrayList<>(before);
         for (Value run : after) {
@@ -89,7 +89,7 @@ public final class LargeValue implements Model {
         return run.asList().getLast().asLong();
     }
 
-    /** What was added and never seen explains nothing; what replaced or covered something may. */
+    /** An indeterminate append that was never read explains nothing, but an overwrite or a deletion may. */
     @Override
     public List<Pair> relevant(List<Pair> ops) {
         Set<Long> seen = new HashSet<>();

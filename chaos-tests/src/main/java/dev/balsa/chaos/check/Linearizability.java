@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether each key by itself behaved like one object that is changed by one operation at a time, each somewhere between
- * its invocation and its end. Objects are linearizable together if each is (Herlihy and Wing), so keys are looked at
- * one by one. Values are {@code [key value]}. Immutable.
+ * Checks linearizability: each key must behave like a single object on which every operation takes effect atomically
+ * between its invocation and its completion. Linearizability is a local property (Herlihy and Wing), so keys are
+ * checked independently. Values are {@code [key value]}. Immutable.
  *
- * @param configurationsMax bound of the memory that the search of one key may take
+ * @param configurationsMax limits the memory that the search may use for one key
  */
 public record Linearizability(Model model, int configurationsMax) implements Checker {
     private static final int CONFIGURATIONS_MAX = 1_000_000;
@@ -65,7 +65,7 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return new Op(op.index(), op.process(), op.type(), op.f(), value, op.nanos(), op.error());
     }
 
-    // -- the smallest part ------------------------------------------------------------------------------------------
+    // -- minimizing the counterexample ------------------------------------------------------------------------------
 
     private Verdict.Anomaly explain(Value key, List<Pair> ops) {
         List<Pair> byEnd = ops.stream()
@@ -78,13 +78,13 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         Pair culprit = byEnd.get(first);
         return new Verdict.Anomaly(
                 "not linearizable",
-                "Key " + Edn.write(key) + ": up to " + culprit.text() + " there is an order of the operations, with it "
-                        + "there is none. These " + part.size() + " of " + ops.size()
-                        + " operations alone prove it, whatever the key was before.",
+                "Key " + Edn.write(key) + ": the history is linearizable up to " + culprit.text()
+                        + ", but not including it. These " + part.size() + " of " + ops.size()
+                        + " operations suffice to prove it, for any previous value of the key.",
                 part);
     }
 
-    /** The first end up to which there is no order. */
+    /** Finds, by binary search, the first completion at which the history is not linearizable. */
     private int firstFailingEnd(List<Pair> ops, List<Pair> byEnd) {
         int low = 0;
         int high = byEnd.size() - 1;
@@ -99,7 +99,7 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return low;
     }
 
-    /** What has been seen up to a moment: later ends are not known yet. */
+    /** Returns the history up to an index. Operations that complete later become indeterminate. */
     private static List<Pair> prefix(List<Pair> ops, long lastIndex) {
         List<Pair> prefix = new ArrayList<>();
         for (Pair op : ops) {
@@ -110,7 +110,7 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return prefix;
     }
 
-    /** The latest beginning from which it still fails, whatever the state was then. */
+    /** Returns the shortest suffix that still fails for any initial state. */
     private List<Pair> shortest(List<Pair> ops) {
         if (!fails(Model.ANY, ops)) {
             return ops;
@@ -131,7 +131,7 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return best;
     }
 
-    /** What overlaps the beginning may have happened before it. */
+    /** Operations that overlap the start become indeterminate, because they may have taken effect before it. */
     private static List<Pair> suffix(List<Pair> ops, long firstIndex) {
         List<Pair> suffix = new ArrayList<>();
         for (Pair op : ops) {
@@ -144,7 +144,7 @@ public record Linearizability(Model model, int configurationsMax) implements Che
         return suffix;
     }
 
-    /** A read changes nothing: if it fails without one, that one proves nothing. */
+    /** Removes the reads that the counterexample does not need. This is sound because reads do not change the state. */
     private List<Pair> withoutReads(List<Pair> ops) {
         Value initial = fails(Model.ANY, ops) ? Model.ANY : model.initial();
         List<Pair> left = new ArrayList<>(model.relevant(ops));

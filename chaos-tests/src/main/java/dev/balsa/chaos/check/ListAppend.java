@@ -18,10 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that append to lists and read them, {@code [[:append k v] [:r k [v …]]]}, as Elle checks them (Kingsbury
- * and Alvaro): what a list holds tells the order of its appends, and with it which transaction saw or did not see
- * which. Every value is appended once in a history. A cycle of these dependencies, with or without real time, is an
- * anomaly. Owned by one thread.
+ * Checks transactions that append to and read lists, {@code [[:append k v] [:r k [v …]]]}, with the method of Elle
+ * (Kingsbury and Alvaro). The content of a list reveals the order of its appends, and therefore which transactions
+ * observed which. Each value is appended only once in a history. A cycle of these dependencies, with or without
+ * real-time edges, is an anomaly. Owned by one thread.
  */
 public final class ListAppend implements Checker {
     private static final int SHOWN_MAX = 8;
@@ -41,7 +41,7 @@ public final class ListAppend implements Checker {
 
     private ListAppend() {}
 
-    /** A checker of such histories. */
+    /** Returns a checker of list-append histories. */
     public static Checker checker() {
         return history -> new ListAppend().check(history);
     }
@@ -100,7 +100,7 @@ public final class ListAppend implements Checker {
         }
     }
 
-    /** A transaction sees what it has done itself. */
+    /** Checks internal consistency: a transaction must observe its own reads and writes. */
     private void checkInside(Pair pair) {
         Map<Value, List<Value>> expected = new HashMap<>();
         Map<Value, List<Value>> own = new HashMap<>();
@@ -120,19 +120,20 @@ public final class ListAppend implements Checker {
             boolean endsInMine = list.size() >= mine.size()
                     && list.subList(list.size() - mine.size(), list.size()).equals(mine);
             if (known != null && !known.equals(list) || !endsInMine) {
-                found("internal", "A transaction does not see what it did itself to key " + Edn.write(key), pair);
+                found("internal", "A transaction does not see its own operations on key " + Edn.write(key), pair);
             }
             expected.put(key, new ArrayList<>(list));
         }
     }
 
-    // -- what one read shows ------------------------------------------------------------------------------------------
+    // -- anomalies within one read ------------------------------------------------------------------------------------
 
     private void checkRead(Read read) {
         Pair reader = transactions.get(read.by);
         List<Value> all = longest.getOrDefault(read.key, List.of());
         if (!all.subList(0, read.list.size()).equals(read.list)) {
-            found("incompatible order", "Two reads of key " + Edn.write(read.key) + " are no beginnings of one list: "
+            found("incompatible order",
+                    "Two reads of key " + Edn.write(read.key) + " are not prefixes of the same list: "
                     + Edn.write(Value.vector(read.list)) + " and " + Edn.write(Value.vector(all)), reader);
         }
         Set<Value> seen = new HashSet<>();
@@ -144,7 +145,7 @@ public final class ListAppend implements Checker {
                         + " and is there twice", reader, appender(append));
             } else if (failed != null) {
                 found("G1a", "Aborted read: " + Edn.write(value) + " in key " + Edn.write(read.key)
-                        + " is of a transaction that failed", reader, failed);
+                        + " was appended by a failed transaction", reader, failed);
             } else if (!appenders.containsKey(append)) {
                 found("unknown value", Edn.write(value) + " in key " + Edn.write(read.key)
                         + " was never appended", reader);
@@ -170,7 +171,7 @@ public final class ListAppend implements Checker {
         return number == null ? null : transactions.get(number);
     }
 
-    /** Two transactions that read the same version of a list, and both appended to it. */
+    /** Reports pairs of transactions that read the same version of a list and both appended to it. */
     private void lostUpdates() {
         Map<List<Object>, Integer> first = new HashMap<>();
         for (Read read : reads) {
@@ -185,7 +186,7 @@ public final class ListAppend implements Checker {
         }
     }
 
-    /** Whether the transaction of a read appends to the same list later, and had not done so before. */
+    /** Returns whether the reading transaction appends to the same list after the read and not before it. */
     private boolean appendsAfter(Read read) {
         for (Value step : transactions.get(read.by).value().asList()) {
             if (step.asList().get(1).equals(read.key) && step.asList().getFirst().asText().equals("append")) {
@@ -197,7 +198,7 @@ public final class ListAppend implements Checker {
         return false;
     }
 
-    // -- what they show together --------------------------------------------------------------------------------------
+    // -- anomalies between transactions -------------------------------------------------------------------------------
 
     private void dependOnLists(Dependencies graph) {
         Map<Value, List<Integer>> unseen = new HashMap<>();
@@ -227,10 +228,10 @@ public final class ListAppend implements Checker {
                 graph.add(read.by, by(read.key, next), Kind.RW,
                         "key " + Edn.write(read.key) + ": did not see " + Edn.write(next));
             } else {
-                // What nobody has seen comes after all that was seen.
+                // An append that was never read follows all appends that were.
                 for (int appender : unseen.getOrDefault(read.key, List.of())) {
                     graph.add(read.by, appender, Kind.RW, "key " + Edn.write(read.key)
-                            + ": did not see its append, which nobody ever saw");
+                            + ": did not see its append, which was never read");
                 }
             }
         }
@@ -239,12 +240,12 @@ public final class ListAppend implements Checker {
     private int by(Value key, Value value) {
         Integer number = appenders.get(new Append(key, value));
         if (number == null) {
-            throw new IllegalStateException("nobody appended " + Edn.write(value));
+            throw new IllegalStateException("no transaction appended " + Edn.write(value));
         }
         return number;
     }
 
-    /** From each transaction to those that began after its end, without what follows from others. */
+    /** Adds real-time edges from each transaction to those that began after it ended, omitting transitive edges. */
     private void dependOnTime(Dependencies graph) {
         record Endpoint(long index, int transaction, boolean begin) {}
         List<Endpoint> cuts = new ArrayList<>();
@@ -286,7 +287,10 @@ public final class ListAppend implements Checker {
         return all;
     }
 
-    /** The weakest name a cycle can have is the worst: what has one is not reported under another. */
+    /**
+     * Reports the cycles of one class. The most severe class is tried first, and later ones are skipped once an anomaly
+     * is found.
+     */
     private void report(Dependencies graph, String name, Set<Kind> kinds, Set<Kind> once) {
         if (!anomalies.isEmpty()) {
             return;

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code acquire}, which returns {@code {:token n, :millis ttl}} or fails, and {@code release n}: no two hold the lock
- * at the same time (each from the end of its acquire until its release begins, or the lock's time is over), and who
- * gets it later gets a larger token. Immutable.
+ * Checks a lock with fencing tokens. {@code acquire} returns {@code {:token n, :millis ttl}} or fails, and
+ * {@code release n} releases the lock. A client holds the lock from the end of its acquire until its release begins or
+ * the TTL expires. No two clients may hold it at the same time, and later holders must get larger tokens. Immutable.
  *
- * @param slackMillis by how much clocks may be wrong
+ * @param slackMillis the tolerated clock error
  */
 public record LockFencing(long slackMillis) implements Checker {
     private record Held(Pair by, long token, long fromNanos, long untilNanos) {}
@@ -77,7 +77,7 @@ public record LockFencing(long slackMillis) implements Checker {
                 }
             }
             if (largest != null && largest.token >= next.token) {
-                anomalies.add(new Verdict.Anomaly("token went back", "Token " + next.token + " was given after "
+                anomalies.add(new Verdict.Anomaly("token went back", "Token " + next.token + " was issued after "
                         + largest.token, List.of(largest.by, next.by)));
             }
         }

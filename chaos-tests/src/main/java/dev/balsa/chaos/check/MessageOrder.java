@@ -16,21 +16,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code publish n}, each once, returns {@code [n session]}, and {@code listen} returns {@code {:session s, :messages
- * [n …]}}: a session, which is one connection, hears nothing twice, nothing that was not published or refused, and the
- * messages of one publisher's session in their order (session 0: no order is promised). What was published while a
- * session listened arrives within {@link #LATE_NANOS}, unless a fault breaks what messages go over. Stateless.
+ * Checks Pub/Sub delivery. {@code publish n}, once per value, returns {@code [n session]}, and {@code listen} returns
+ * {@code {:session s, :messages [n …]}}. A session is one connection. It must receive no message twice, none whose
+ * publish failed or never happened, and the messages of each publisher session in order (session 0 has no order
+ * guarantee). A message published while a session is subscribed must arrive within {@link #LATE_NANOS}, unless a fault
+ * breaks the connections that carry it. Stateless.
  */
 public final class MessageOrder implements Checker {
     /** Faults that break no connection between nodes. */
     private static final Set<String> HARMLESS = Set.of("transfer", "snapshot", "cut", "half-command", "proxy-kill",
             "clock-jump", "clock-strobe");
-    /** So long after a fault its links may still be broken: silence is noticed after three seconds. */
+    /** The time after a fault during which links may still be broken. A silent peer is detected after three seconds. */
     private static final long EXCUSED_NANOS = 10_000_000_000L;
     private static final long LATE_NANOS = 5_000_000_000L;
     private static final int SHOWN_MAX = 20;
 
-    /** A subscriber's connection: what it heard and when. */
+    /** A subscriber's connection, with the messages it received and when. */
     private record Session(List<Pair> listens, Map<Value, Pair> heard) {}
 
     private record Span(long fromNanos, long untilNanos) {}
@@ -56,7 +57,7 @@ public final class MessageOrder implements Checker {
             for (Value message : listen.value().get("messages").asList()) {
                 Pair before = session.heard.putIfAbsent(message, listen);
                 if (before != null) {
-                    anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(message) + " came twice",
+                    anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(message) + " was delivered twice",
                             List.of(before, listen)));
                 }
                 strangers(message, published.get(message), listen, anomalies);
@@ -69,8 +70,8 @@ public final class MessageOrder implements Checker {
         }
         int[] looked = {0, 0};
         lost(history, sessions, published, anomalies, looked);
-        return Verdict.of(published.size() + " published, " + heard + " heard in " + sessions.size() + " sessions, "
-                + looked[0] + " had to arrive, " + looked[1] + " were lost when something broke",
+        return Verdict.of(published.size() + " published, " + heard + " received in " + sessions.size() + " sessions, "
+                + looked[0] + " had to arrive, " + looked[1] + " were lost during faults",
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
 
@@ -80,15 +81,17 @@ public final class MessageOrder implements Checker {
             anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(message) + " was never published",
                     List.of(listen)));
         } else if (publish.failed()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(message) + " came, but its publish failed",
+            anomalies.add(new Verdict.Anomaly(
+                    "unexpected", Edn.write(message) + " was delivered, but its publish failed",
                     List.of(publish, listen)));
         } else if (listen.endIndex() < publish.startIndex()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(message) + " came before it was published",
+            anomalies.add(new Verdict.Anomaly(
+                    "unexpected", Edn.write(message) + " was delivered before it was published",
                     List.of(listen, publish)));
         }
     }
 
-    /** Numbers of one publisher's session grow. */
+    /** Checks that the messages of each publisher session arrive in increasing order. */
     private static void order(Session session, Map<Value, Pair> published, List<Verdict.Anomaly> anomalies) {
         Map<Value, Value> last = new HashMap<>();
         for (Pair listen : session.listens) {
@@ -101,7 +104,7 @@ public final class MessageOrder implements Checker {
                 Pair earlier = before == null ? null : published.get(before);
                 Pair heard = before == null ? null : session.heard.get(before);
                 if (before != null && earlier != null && heard != null && before.asLong() > message.asLong()) {
-                    anomalies.add(new Verdict.Anomaly("out of order", Edn.write(message) + " came after "
+                    anomalies.add(new Verdict.Anomaly("out of order", Edn.write(message) + " was delivered after "
                             + Edn.write(before) + " of the same publisher", List.of(publish, earlier, heard, listen)));
                 }
             }
@@ -133,16 +136,16 @@ public final class MessageOrder implements Checker {
                 }
                 if (calm && (heard == null || heard.startNanos() > due) && told.add(message)) {
                     anomalies.add(heard == null
-                            ? new Verdict.Anomaly("lost", Edn.write(message) + " was published while a session "
-                                    + "listened, and never came", List.of(publish, last))
-                            : new Verdict.Anomaly("late", Edn.write(message) + " was published while a session "
-                                    + "listened, and came late", List.of(publish, heard)));
+                            ? new Verdict.Anomaly("lost", Edn.write(message) + " was published while a session was"
+                                    + " subscribed, and never arrived", List.of(publish, last))
+                            : new Verdict.Anomaly("late", Edn.write(message) + " was published while a session was"
+                                    + " subscribed, and arrived late", List.of(publish, heard)));
                 }
             });
         }
     }
 
-    /** When messages may be lost. */
+    /** Returns the intervals in which messages may be lost. */
     private static List<Span> breaks(History history) {
         List<Span> breaks = new ArrayList<>();
         Map<String, Long> open = new HashMap<>();
@@ -155,7 +158,8 @@ public final class MessageOrder implements Checker {
             if (op.f().equals(name)) {
                 begun.put(name, open.computeIfAbsent(name, _ -> op.nanos()));
             } else {
-                // Healed twice: when processes are started, and when they serve, which may be many seconds later.
+                // A heal is recorded twice: when the processes are started, and when they serve, which may be many
+                // seconds later.
                 open.remove(name);
                 breaks.add(new Span(begun.getOrDefault(name, 0L), op.nanos() + EXCUSED_NANOS));
             }

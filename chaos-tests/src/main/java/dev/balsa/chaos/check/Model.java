@@ -7,27 +7,31 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What an object does when operations come one after the other. Stateless. */
+/** The sequential specification of an object. Stateless. */
 public interface Model {
-    /** A state of which nothing is known: it agrees with the first operation that tells it. */
+    /** An unknown state, which is consistent with the first operation that observes it. */
     Value ANY = Value.word("any");
 
     Value initial();
 
     /**
-     * The state after the operation, or null if it cannot come now. An operation of unknown end may return anything.
+     * Returns the state after the operation, or null if the operation is not legal in this state. An indeterminate
+     * operation may return anything.
      */
     @Nullable Value step(Value state, Pair op);
 
-    /** Whether no operations can lead from this state to one in which an operation of known end may come. */
+    /**
+     * Returns whether no sequence of operations leads from this state to one in which the completed operation
+     * {@code op} is legal.
+     */
     default boolean isPast(Value state, Pair op) {
         return false;
     }
 
-    /** Leaves out operations of unknown end that cannot help to explain anything. */
+    /** Removes the indeterminate operations that cannot explain any observation. */
     List<Pair> relevant(List<Pair> ops);
 
-    /** {@code read}, {@code write v}, {@code cas [old new]}; nil at first. */
+    /** A register with {@code read}, {@code write v} and {@code cas [old new]}; initially nil. */
     Model REGISTER = new Model() {
         @Override
         public Value initial() {
@@ -41,7 +45,7 @@ public interface Model {
                 case "write" -> op.value();
                 case "cas" ->
                         agrees(state, op.value().asList().getFirst()) ? op.value().asList().getLast() : null;
-                default -> throw new IllegalArgumentException("a register cannot " + op.f());
+                default -> throw new IllegalArgumentException("unknown register operation: " + op.f());
             };
         }
 
@@ -65,7 +69,10 @@ public interface Model {
         }
     };
 
-    /** {@code add n} with n above 0, which returns {@code [n sum]}, and {@code read}; 0 at first. */
+    /**
+     * A counter with {@code read} and {@code add n}, where n is positive and the result is {@code [n sum]}; initially
+     * 0.
+     */
     Model COUNTER = new Model() {
         @Override
         public Value initial() {
@@ -78,7 +85,7 @@ public interface Model {
                 return agrees(state, op.value()) ? op.value() : null;
             }
             if (!op.f().equals("add")) {
-                throw new IllegalArgumentException("a counter cannot " + op.f());
+                throw new IllegalArgumentException("unknown counter operation: " + op.f());
             }
             if (op.unknown()) {
                 return state.equals(ANY) ? ANY : Value.of(state.asLong() + op.value().asLong());

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * No client is told an error, loses its connection or waits in vain. Immutable.
+ * Checks that no client gets an error, loses its connection or times out. Immutable.
  *
- * @param effects judges what was done besides
+ * @param effects the checker for the effects of the operations
  */
 public record NoErrors(Checker effects) implements Checker {
-    /** The first ones say it all. */
+    /** The maximum number of errors to report. */
     private static final int TOLD_MAX = 5;
 
     @Override

@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code enqueue x}, each once, {@code dequeue}, which returns x or nil, and at the end {@code drain}, which returns
- * all that is left: nothing comes out twice or out of nowhere, what was enqueued comes out, save as many as there were
- * dequeues of unknown end, and what went in later does not come out earlier. Stateless.
+ * Checks a FIFO queue. The operations are {@code enqueue x}, once per value; {@code dequeue}, which returns x or nil;
+ * and a final {@code drain}, which returns the rest. No element may be dequeued twice, out of order, or without having
+ * been enqueued. Each indeterminate dequeue may account for one missing element; no others may be lost. Stateless.
  */
 public final class QueueAccount implements Checker {
     private static final int SHOWN_MAX = 20;
@@ -27,7 +27,7 @@ public final class QueueAccount implements Checker {
         boolean drained = false;
         for (Pair pair : history.pairs()) {
             if (pair.f().equals("move")) {
-                continue; // Within the queue: whatever became of it, it explains no loss.
+                continue; // A move stays within the queue, so it cannot explain a loss.
             }
             if (pair.f().equals("enqueue")) {
                 in.put(pair.invoke().value(), pair);
@@ -38,7 +38,7 @@ public final class QueueAccount implements Checker {
                 for (Value value : pair.f().equals("drain") ? pair.value().asList() : one(pair.value())) {
                     Pair before = out.putIfAbsent(value, pair);
                     if (before != null) {
-                        anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(value) + " came out twice",
+                        anomalies.add(new Verdict.Anomaly("duplicate", Edn.write(value) + " was dequeued twice",
                                 List.of(before, pair)));
                     }
                 }
@@ -49,8 +49,8 @@ public final class QueueAccount implements Checker {
             lost(in, out, unknown, anomalies);
         }
         order(in, out, anomalies);
-        return Verdict.of(in.size() + " enqueued, " + out.size() + " came out, " + unknown
-                + " dequeues of unknown end" + (drained ? "" : ", never drained"),
+        return Verdict.of(in.size() + " enqueued, " + out.size() + " dequeued, " + unknown
+                + " indeterminate dequeues" + (drained ? "" : ", never drained"),
                 anomalies.subList(0, Math.min(SHOWN_MAX, anomalies.size())));
     }
 
@@ -63,10 +63,10 @@ public final class QueueAccount implements Checker {
         if (enqueue == null) {
             anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was never enqueued", List.of(by)));
         } else if (enqueue.failed()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " came out, but its enqueue failed",
+            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was dequeued, but its enqueue failed",
                     List.of(enqueue, by)));
         } else if (by.endIndex() < enqueue.startIndex()) {
-            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " came out before it went in",
+            anomalies.add(new Verdict.Anomaly("unexpected", Edn.write(value) + " was dequeued before it was enqueued",
                     List.of(by, enqueue)));
         }
     }
@@ -80,12 +80,12 @@ public final class QueueAccount implements Checker {
             }
         });
         if (lost.size() > unknown) {
-            anomalies.add(new Verdict.Anomaly("lost", lost.size() + " were enqueued and never came out; only " + unknown
-                    + " dequeues are of unknown end", lost.subList(0, Math.min(SHOWN_MAX, lost.size()))));
+            anomalies.add(new Verdict.Anomaly("lost", lost.size() + " were enqueued and never dequeued; only " + unknown
+                    + " dequeues are indeterminate", lost.subList(0, Math.min(SHOWN_MAX, lost.size()))));
         }
     }
 
-    /** If one went in certainly before another, it does not come out certainly after it. */
+    /** Checks that an element that was definitely enqueued before another is not definitely dequeued after it. */
     private static void order(Map<Value, Pair> in, Map<Value, Pair> out, List<Verdict.Anomaly> anomalies) {
         List<Value> both = new ArrayList<>();
         out.forEach((value, by) -> {
@@ -94,7 +94,8 @@ public final class QueueAccount implements Checker {
                 both.add(value);
             }
         });
-        // From the last end of an enqueue backwards: the earliest end of a dequeue among those that went in later.
+        // Scans the enqueues backwards by completion, tracking the earliest dequeue completion among the elements
+        // enqueued later.
         both.sort((a, b) -> Long.compare(start(in, b), start(in, a)));
         List<Value> byEnd = new ArrayList<>(both);
         byEnd.sort((a, b) -> Long.compare(end(in, b), end(in, a)));
@@ -107,8 +108,8 @@ public final class QueueAccount implements Checker {
                 }
             }
             if (!earliest.isNil() && end(out, earliest) < start(out, value) && anomalies.size() < SHOWN_MAX) {
-                anomalies.add(new Verdict.Anomaly("out of order", Edn.write(earliest) + " went in after "
-                        + Edn.write(value) + " and came out before it", List.of(pair(in, value), pair(in, earliest),
+                anomalies.add(new Verdict.Anomaly("out of order", Edn.write(earliest) + " was enqueued after "
+                        + Edn.write(value) + " and dequeued before it", List.of(pair(in, value), pair(in, earliest),
                                 pair(out, earliest), pair(out, value))));
             }
         }

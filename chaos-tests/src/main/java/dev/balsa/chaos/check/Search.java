@@ -13,13 +13,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of operations that agrees with a model and with real time: Wing and Gong's search with Lowe's
- * memory of configurations (which operations have been placed, and the state then), so that no configuration is tried
- * twice. Invocations and ends stand in a list in order of time; the next operation placed is one whose invocation
- * comes before the first end that is left. Owned by one thread.
+ * Searches for an order of operations that is consistent with a model and with real time. This is the algorithm of Wing
+ * and Gong with Lowe's memoization of configurations (the set of linearized operations and the resulting state), so
+ * that no configuration is tried twice. Invocations and completions form a list in time order. The next operation to
+ * linearize is one whose invocation precedes the first remaining completion. Owned by one thread.
  */
 final class Search {
-    /** What was found. */
+    /** The result of a search. */
     enum Found {
         ORDER,
         NO_ORDER,
@@ -29,7 +29,7 @@ final class Search {
 
     private record Configuration(BitSet placed, Value state) {}
 
-    /** An invocation or an end, in a list in order of time. */
+    /** An invocation or a completion in the time-ordered list. */
     private static final class Entry {
         final int number;
         final boolean call;
@@ -51,7 +51,8 @@ final class Search {
     private final List<Pair> ops;
     private final Entry head = new Entry(-1, false, -1);
     /**
-     * The operation of unknown end before this one that did the same; -1 = none. Placing them in order loses nothing.
+     * For each indeterminate operation, the previous identical one, or -1. Identical operations are interchangeable, so
+     * they are linearized in order.
      */
     private final int[] sameBefore;
     private final int configurationsMax;
@@ -65,7 +66,7 @@ final class Search {
         link();
     }
 
-    /** @param ops without those that failed */
+    /** @param ops the operations, excluding those that failed */
     static Found order(Model model, Value initial, List<Pair> ops, int configurationsMax) {
         return new Search(model, model.relevant(ops), configurationsMax).run(initial);
     }
@@ -137,7 +138,9 @@ final class Search {
         return Found.ORDER;
     }
 
-    /** Operations of unknown end can always be placed: without this, all their combinations would be tried. */
+    /**
+     * Prunes the search. Indeterminate operations are always legal, so all their combinations would be tried otherwise.
+     */
     private boolean isPastNextEnd(Value state, Entry from) {
         Entry end = from;
         while (end != null && end.call) {

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * {@code add x}, each once, and {@code read}, which returns all: a read holds everything whose add had ended before it
- * began and everything that an earlier read held, nothing twice, and nothing that was never added or whose add failed.
- * Stateless.
+ * Checks a grow-only set with {@code add x}, once per value, and {@code read}, which returns all members. A read must
+ * contain every member that an add or a read confirmed before it began. It must contain no duplicates and no member
+ * whose add failed or never happened. Stateless.
  */
 public final class SetMembers implements Checker {
     @Override
@@ -54,7 +54,7 @@ public final class SetMembers implements Checker {
         }
     }
 
-    /** Walks through time: what is certainly in from when on, and who does not see it. */
+    /** Walks through the history, tracking the members that are definitely present, and reports reads that lack one. */
     private static void missing(Map<Value, Pair> adds, List<Pair> reads, List<Verdict.Anomaly> anomalies) {
         record Fact(long index, Value member, Pair proof) {}
         List<Fact> facts = new ArrayList<>();

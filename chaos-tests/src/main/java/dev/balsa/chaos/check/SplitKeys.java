@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two pairs of keys in two groups, a and b. {@code write [key v]} sets all four to v, {@code delete} removes them and
- * returns how many there were, {@code exists} counts them, and {@code read} returns {@code [key [a0 b0 a1 b1]]}: a pair
- * is never seen torn, and each by itself is linearizable. {@code where} returns what is at three places, of which one
- * is taken: {@code rename} moves it. Stateless.
+ * Checks commands on two pairs of keys, a and b, in two groups. {@code write [key v]} sets all four keys to v,
+ * {@code delete} removes them and returns their number, {@code exists} counts them, and {@code read} returns
+ * {@code [key [a0 b0 a1 b1]]}. A pair must never be seen torn, and each pair must be linearizable. {@code where} reads
+ * three keys, of which exactly one must exist, and {@code rename} moves the value between them. Stateless.
  */
 public final class SplitKeys implements Checker {
     private static final int GROUPS = 2;
@@ -29,7 +29,7 @@ public final class SplitKeys implements Checker {
                 case "where" -> place(pair, anomalies);
                 case "delete", "exists" -> count(pair, anomalies);
                 case "read", "write" -> {}
-                default -> throw new IllegalArgumentException("keys cannot " + pair.f());
+                default -> throw new IllegalArgumentException("unknown operation: " + pair.f());
             }
             boolean torn = pair.f().equals("read") && pair.ok() && torn(pair, anomalies);
             for (int group = 0; group < GROUPS && !torn; group++) {
@@ -72,7 +72,7 @@ public final class SplitKeys implements Checker {
         return false;
     }
 
-    /** What the operation is to one group's pair: an operation on a register of its own. */
+    /** Projects the operation onto one group's pair, which is modelled as a register. */
     private static void addRegister(Pair pair, int group, List<Op> to) {
         String f = switch (pair.f()) {
             case "read", "write" -> pair.f();
@@ -85,7 +85,7 @@ public final class SplitKeys implements Checker {
         List<Value> key = pair.invoke().value().asList();
         Value register = Value.vector(key.getFirst(), Value.of(group));
         Value argument = f.equals("write") ? key.getLast() : Value.nil();
-        // Two registers, so two processes; of an operation of unknown end the process does nothing more.
+        // Each register gets its own process, because a process issues nothing after an indeterminate operation.
         int process = pair.invoke().process() * GROUPS + group;
         to.add(op(pair.invoke(), process, f, Value.vector(register, argument)));
         Op end = pair.end();

@@ -11,10 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream with one consumer group: {@code add x} returns {@code [x id]}; {@code take} delivers new entries,
- * {@code [[id x] …]}; {@code pending} returns at the end what was delivered and not acknowledged, {@code drain} what
- * had never been delivered. Each entry is delivered as new once at most, those of an add that ended well are delivered,
- * pending, or drained, and ids grow with time. Stateless.
+ * Checks a stream with one consumer group. {@code add x} returns {@code [x id]}, and {@code take} delivers new entries,
+ * {@code [[id x] …]}. At the end, {@code pending} returns the delivered but unacknowledged entries, and {@code drain}
+ * the undelivered ones. Each entry must be delivered as new at most once, every successful add must be delivered,
+ * pending or drained, and ids must increase over time. Stateless.
  */
 public final class StreamDelivery implements Checker {
     @Override
@@ -71,7 +71,7 @@ public final class StreamDelivery implements Checker {
         }
     }
 
-    /** If one add ended before another began, its id is smaller. */
+    /** Checks that an add that completed before another began has a smaller id. */
     private static void ids(Map<Value, Pair> adds, List<Verdict.Anomaly> anomalies) {
         List<Pair> byStart = new ArrayList<>(adds.values().stream().filter(Pair::ok).toList());
         byStart.sort((a, b) -> Long.compare(a.startIndex(), b.startIndex()));

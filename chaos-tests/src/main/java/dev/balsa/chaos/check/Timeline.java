@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A picture of some operations as SVG: a row for each process, a bar from invocation to end. Time is not to scale, what
- * comes before what is. Stateless.
+ * Draws operations as SVG, with a row for each process and a bar from invocation to completion. The time axis preserves
+ * order but is not to scale. Stateless.
  */
 public final class Timeline {
     private static final int ROW = 34;
@@ -20,7 +20,7 @@ public final class Timeline {
 
     private Timeline() {}
 
-    /** An element to put into a page. */
+    /** Returns an SVG element to embed in a page. */
     public static String svg(List<Pair> ops) {
         TreeSet<Long> cuts = new TreeSet<>();
         TreeMap<Integer, Integer> rows = new TreeMap<>();
@@ -64,7 +64,7 @@ public final class Timeline {
                 escape(op.text()), from, top, Math.max(4, to - from - 4), colour, from + 4, top + 15, escape(shown));
     }
 
-    /** Text as HTML. */
+    /** Escapes text for HTML. */
     public static String escape(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
     }

@@ -4,26 +4,26 @@ import dev.balsa.chaos.history.History.Pair;
 import java.util.List;
 
 /**
- * What a checker says. Immutable.
+ * The result of a check. Immutable.
  *
- * @param summary one line: what was looked at
- * @param anomalies what cannot be if the promise was kept
+ * @param summary a one-line description of what was checked
+ * @param anomalies the violations of the guarantee
  */
 public record Verdict(Outcome outcome, String summary, List<Anomaly> anomalies) {
-    /** As a word. */
+    /** The overall outcome. */
     public enum Outcome {
         VALID,
         INVALID,
-        /** The check would have taken more memory than it may have. */
+        /** The check exceeded its memory limit. */
         UNDECIDED
     }
 
     /**
-     * One thing that cannot be.
+     * A violation of a guarantee.
      *
-     * @param name the field's word for it
-     * @param explanation why it cannot be, for people; may have several lines
-     * @param ops the operations that prove it
+     * @param name the standard name of the anomaly
+     * @param explanation a readable explanation, which may have several lines
+     * @param ops the operations that prove the violation
      */
     public record Anomaly(String name, String explanation, List<Pair> ops) {
         public Anomaly {
@@ -35,7 +35,7 @@ public record Verdict(Outcome outcome, String summary, List<Anomaly> anomalies) 
         anomalies = List.copyOf(anomalies);
     }
 
-    /** Invalid if there is an anomaly. */
+    /** Returns a verdict that is invalid if there is any anomaly. */
     static Verdict of(String summary, List<Anomaly> anomalies) {
         return new Verdict(anomalies.isEmpty() ? Outcome.VALID : Outcome.INVALID, summary, anomalies);
     }

@@ -1,4 +1,4 @@
-/** What a history must be like if the promises were kept; each checker shows the smallest proof that they were not. */
+/** Checkers that verify a history against the guarantees and report a minimal counterexample for a violation. */
 @NullMarked
 package dev.balsa.chaos.check;
 

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** A value too large to be held as text: it is made while it is sent. */
+/** A value that is too large to hold as a string and is generated while it is sent. */
 public interface Bulk {
     int length();
 
     /** Writes exactly {@link #length} bytes. */
     void writeTo(OutputStream out) throws IOException;
 
-    /** Takes a value while it comes. */
+    /** Consumes a value as it arrives. */
     @FunctionalInterface
     interface ChunkConsumer {
-        /** Reads exactly so many bytes. */
+        /** Reads exactly {@code length} bytes. */
         void take(InputStream in, int length) throws IOException;
     }
 }

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One connection, one command at a time, no retry. It knows whether something that may change data is unanswered: then
- * a lost connection means that nobody knows. Owned by one thread; {@link #cut} and {@link #cutWithinCommand} may be
- * called by any.
+ * A connection that sends one command at a time and never retries. It tracks whether a write is unanswered, in which
+ * case a lost connection leaves the outcome unknown. Owned by one thread; any thread may call {@link #cut} and
+ * {@link #cutWithinCommand}.
  */
 public final class Client implements AutoCloseable {
     private static final byte[] CRLF = {'\r', '\n'};
@@ -38,30 +38,30 @@ public final class Client implements AutoCloseable {
     /**
      * Connects to a node or proxy.
      *
-     * @param address its name resolved already
-     * @param proxied whether a proxy listens there
+     * @param address a resolved address
+     * @param proxied whether the address is that of a proxy
      */
     public static Client connect(InetSocketAddress address, boolean proxied, int timeoutMillis) throws IOException {
         return new Client(Wire.connect(address, timeoutMillis), proxied);
     }
 
-    /** Whether it goes through a proxy. */
+    /** Returns whether the client is connected to a proxy. */
     public boolean proxied() {
         return proxied;
     }
 
-    /** Whether the outcome of something that changes data is unknown. */
+    /** Returns whether the outcome of a write is unknown. */
     public boolean unsure() {
         return unsure;
     }
 
-    /** A command that changes nothing by itself. */
+    /** Sends a command that does not itself modify data. */
     public Value read(String... command) throws IOException, Refused {
         send(command);
         return checked(reply());
     }
 
-    /** A command that may change data, and may have done so if no answer comes. */
+    /** Sends a command that may modify data. If no reply arrives, the outcome is unknown. */
     public Value write(String... command) throws IOException, Refused {
         unsure = true;
         send(command);
@@ -70,7 +70,7 @@ public final class Client implements AutoCloseable {
         return checked(reply);
     }
 
-    /** As {@link #write}, with one more argument. */
+    /** Like {@link #write}, with a streamed last argument. */
     public Value write(Bulk last, String... command) throws IOException, Refused {
         unsure = true;
         byte[] words = Wire.text(command);
@@ -86,7 +86,7 @@ public final class Client implements AutoCloseable {
         return checked(reply);
     }
 
-    /** As {@link #read}; the values of the reply are taken one by one, null is none. */
+    /** Like {@link #read}, but streams each value of the reply to the consumer. Null values are skipped. */
     public void read(Bulk.ChunkConsumer taker, String... command) throws IOException, Refused {
         send(command);
         in.mark(1);
@@ -107,8 +107,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * To be thrown after a refusal that leaves open whether a part of the command was executed: as if no answer had
-     * come.
+     * Returns the exception to throw after an error reply to a command that may have been partly executed. The outcome
+     * counts as unknown, as after a timeout.
      */
     public IOException partly(Refused refused) {
         unsure = true;
@@ -117,12 +117,12 @@ public final class Client implements AutoCloseable {
 
     // -- messages -----------------------------------------------------------------------------------------------------
 
-    /** Takes no other commands from then on. */
+    /** Subscribes to a channel. The connection accepts no other commands afterwards. */
     public void subscribe(String channel) throws IOException, Refused {
         read("SUBSCRIBE", channel);
     }
 
-    /** The texts of the messages that come within so many milliseconds, in their order. */
+    /** Returns the messages that arrive within {@code millis}, in order. */
     public List<String> messages(int millis) throws IOException {
         List<String> texts = new ArrayList<>();
         int timeout = wire.socket().getSoTimeout();
@@ -133,7 +133,7 @@ public final class Client implements AutoCloseable {
                 if (!begins()) {
                     break;
                 }
-                // The rest of what has begun is on its way.
+                // A message has started to arrive, so the normal timeout applies to the rest.
                 wire.socket().setSoTimeout(timeout);
                 texts.add(reply().asList().getLast().asText());
             }
@@ -172,9 +172,9 @@ public final class Client implements AutoCloseable {
             out.write(bytes, 0, 1 + Math.floorMod(System.nanoTime(), bytes.length - 1));
             out.flush();
             wire.socket().close();
-            // A part of a command is none.
+            // A partial command is never executed.
             unsure = false;
-            throw new IOException("hung up within a command");
+            throw new IOException("disconnected in the middle of a command");
         }
         out.write(bytes);
         out.flush();
@@ -185,12 +185,12 @@ public final class Client implements AutoCloseable {
         String rest = line.substring(1);
         return switch (line.charAt(0)) {
             case '+' -> Value.word(rest);
-            // Marked, so that no value can be taken for an error.
+            // The prefix keeps values from being mistaken for errors.
             case '-' -> Value.text("\0-" + rest);
             case ':' -> Value.of(Long.parseLong(rest));
             case '$' -> bulk(Integer.parseInt(rest));
             case '*' -> array(Integer.parseInt(rest));
-            default -> throw new IOException("no reply: " + line);
+            default -> throw new IOException("invalid reply: " + line);
         };
     }
 
@@ -209,28 +209,30 @@ public final class Client implements AutoCloseable {
         return length < 0 ? Value.nil() : Value.text(wire.bulk(length));
     }
 
-    /** A number, as text or as integer; nil is {@code otherwise}. */
+    /** Converts a string or integer reply to a number; nil yields {@code otherwise}. */
     public static long number(Value reply, long otherwise) {
         return switch (reply) {
             case Value.Int(long number) -> number;
             case Value.Text(String text) -> Long.parseLong(text);
             case Value.Nil() -> otherwise;
             case Value.Word _, Value.Vector _, Value.Table _ ->
-                    throw new IllegalArgumentException("no number: " + reply);
+                    throw new IllegalArgumentException("not a number: " + reply);
         };
     }
 
-    /** The numbers of an array. */
+    /** Converts the elements of an array reply to numbers. */
     public static Value numbers(Value array) {
         return Value.numbers(array.asList().stream().map(item -> number(item, 0)).toList());
     }
 
-    /** The next command is sent in part, then the connection breaks: the command has not happened and never will. */
+    /**
+     * Makes the client send only part of the next command and then disconnect, so that the command is never executed.
+     */
     public void cutWithinCommand() {
         breaksNext.set(true);
     }
 
-    /** Breaks the connection, whatever is on its way. */
+    /** Closes the connection, regardless of requests in flight. */
     public void cut() {
         try {
             wire.socket().close();

@@ -1,10 +1,13 @@
 package dev.balsa.chaos.client;
 
-/** The server said no: the operation did not happen and never will. */
+/** The server rejected the operation, so it has not taken effect and never will. */
 public final class Refused extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** @param reason what it said; empty = a no that is no error, such as a lock that another one holds */
+    /**
+     * @param reason the error reply; empty for a negative result that is not an error, such as a lock that another
+     *     client holds
+     */
     public Refused(String reason) {
         super(reason, null, false, false);
     }

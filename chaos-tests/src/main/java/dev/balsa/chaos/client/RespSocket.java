@@ -5,9 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The simplest client there can be: one command out, one reply in, and no retry behind one's back. Owned by one thread.
- */
+/** A minimal client: one reply per command, and no hidden retries. Owned by one thread. */
 public final class RespSocket implements AutoCloseable {
     private final Wire wire;
 
@@ -20,7 +18,7 @@ public final class RespSocket implements AutoCloseable {
     }
 
     /**
-     * Sends a command and returns its reply as text: the type's sign and the content ({@code $-1} for null; arrays as
+     * Sends a command and returns its reply as text: the type prefix and the content ({@code $-1} for null; arrays as
      * their elements joined by a space).
      */
     public String call(String... arguments) throws IOException {
@@ -29,7 +27,7 @@ public final class RespSocket implements AutoCloseable {
         return reply();
     }
 
-    /** As {@link #call}, all commands at once. */
+    /** Like {@link #call}, but pipelines the commands. */
     public List<String> calls(List<List<String>> commands) throws IOException {
         for (List<String> command : commands) {
             wire.out().write(Wire.text(command.toArray(String[]::new)));

@@ -9,9 +9,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A connection and what RESP is made of: lines, and bytes of a known length. Owned by one thread. */
+/** A connection with the primitives of RESP: lines and byte strings of known length. Owned by one thread. */
 record Wire(Socket socket, InputStream in, OutputStream out) {
-    /** @param address its name resolved already */
+    /** @param address a resolved address */
     static Wire connect(InetSocketAddress address, int timeoutMillis) throws IOException {
         Socket socket = new Socket();
         try {
@@ -25,7 +25,7 @@ record Wire(Socket socket, InputStream in, OutputStream out) {
         }
     }
 
-    /** A command as a RESP array. */
+    /** Encodes a command as a RESP array. */
     static byte[] text(String... arguments) {
         StringBuilder request = new StringBuilder("*").append(arguments.length).append("\r\n");
         for (String argument : arguments) {
@@ -34,7 +34,7 @@ record Wire(Socket socket, InputStream in, OutputStream out) {
         return request.toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Its type's sign and what follows, without CR LF. */
+    /** Reads a line, including its type prefix and excluding CR LF. */
     String line() throws IOException {
         StringBuilder text = new StringBuilder();
         for (int c = in.read(); c != '\r'; c = in.read()) {
@@ -49,7 +49,7 @@ record Wire(Socket socket, InputStream in, OutputStream out) {
         return text.toString();
     }
 
-    /** What a bulk string of that length holds, one char a byte. */
+    /** Reads a bulk string of the given length, with one char per byte. */
     String bulk(int length) throws IOException {
         byte[] bytes = in.readNBytes(length + 2);
         if (bytes.length < length + 2) {

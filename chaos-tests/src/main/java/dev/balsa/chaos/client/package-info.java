@@ -1,4 +1,4 @@
-/** Clients that say what they know: it happened, it did not, or nobody knows. */
+/** Clients that classify each operation as succeeded, failed or indeterminate. */
 @NullMarked
 package dev.balsa.chaos.client;
 

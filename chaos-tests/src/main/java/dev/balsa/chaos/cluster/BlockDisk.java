@@ -13,13 +13,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ext4 file system of its own in a file: it can run full, stand still, and lose what was not synced, as a machine
- * does whose power fails. Needs root. Owned by one thread.
+ * An ext4 file system in an image file. It can fill up, stall, and lose unsynced data as in a power failure. Requires
+ * root. Owned by one thread.
  */
 public final class BlockDisk implements AutoCloseable {
     /**
-     * {@code EXT4_IOC_SHUTDOWN} (ioctl of file systems, 'X' 125): all that is not on the device is lost, the journal's
-     * tail too.
+     * {@code EXT4_IOC_SHUTDOWN} (file system ioctl 'X' 125), which discards everything not yet on the device, including
+     * the tail of the journal.
      */
     private static final long IOCTL_SHUTDOWN = 0x8004587dL;
 
@@ -34,7 +34,7 @@ public final class BlockDisk implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Whether this machine lets us. */
+    /** Returns whether this machine permits mounting and shutting down such a file system. */
     public static boolean available() {
         try {
             Path probe = Files.createTempDirectory("balsa-disk");
@@ -50,7 +50,7 @@ public final class BlockDisk implements AutoCloseable {
         }
     }
 
-    /** Makes the directory and the file system, which takes space only as it is used, and mounts it there. */
+    /** Creates the file system in a sparse image and mounts it on the directory, which is created if needed. */
     public static BlockDisk mount(Path image, Path directory, int mebibytes) throws IOException {
         Files.createDirectories(directory);
         Shell.run("truncate", "-s", mebibytes + "M", image.toString());
@@ -61,28 +61,28 @@ public final class BlockDisk implements AutoCloseable {
     }
 
     /**
-     * By a loop device of its own each time: a container that was started meanwhile may still hold the one before,
-     * which has no power.
+     * Uses a new loop device each time, because a container started in the meantime may still hold the previous one,
+     * which was shut down.
      */
     private void mount() throws IOException {
         Shell.run("sh", "-c", "loop=$(losetup --find --show \"$0\") && mount \"$loop\" \"$1\" && losetup --detach \"$loop\"",
                 image.toString(), directory.toString());
     }
 
-    /** What was written so far survives whatever comes. */
+    /** Makes everything written so far durable. */
     public void sync() throws IOException {
         Shell.run("sync", "-f", directory.toString());
     }
 
-    /** Takes all the room that is left; nothing is written. */
+    /** Allocates all free space without writing data. */
     public void fill() throws IOException {
         long left = Files.getFileStore(directory).getUsableSpace();
-        // The last blocks go one by one: some are the file system's own.
+        // The last blocks are allocated in smaller steps, because the file system needs some for metadata.
         for (long bytes = left; bytes >= 4096; bytes /= 2) {
             try {
                 Shell.run("fallocate", "-l", Long.toString(bytes), directory.resolve("filler-" + bytes).toString());
             } catch (IOException full) {
-                // Less, then.
+                // Retry with a smaller size.
             }
         }
     }
@@ -97,7 +97,10 @@ public final class BlockDisk implements AutoCloseable {
         sync();
     }
 
-    /** Every write and fdatasync stands still, so many times for so long. Returns at once; it mends itself. */
+    /**
+     * Stalls all writes and syncs {@code times} times for {@code millis} each. Returns immediately; the stall ends
+     * automatically.
+     */
     public void stall(int millis, int times) throws IOException {
         String seconds = String.format(Locale.ROOT, "%.3f", millis / 1000.0);
         String once = "fsfreeze -f " + directory + "; sleep " + seconds + "; fsfreeze -u " + directory + "; sleep 0.2; ";
@@ -114,8 +117,7 @@ public final class BlockDisk implements AutoCloseable {
     }
 
     /**
-     * What was not synced is gone, and the file system is there again as a machine finds it when the power is back. No
-     * process may have a file open any more.
+     * Discards unsynced data and remounts the file system, as after a power failure. No process may have a file open.
      */
     public void losePower() throws IOException {
         shutDown();
@@ -143,7 +145,7 @@ public final class BlockDisk implements AutoCloseable {
             throw new IOException("cannot shut " + directory + " down", e);
         }
         if (result != 0) {
-            throw new IOException(directory + " cannot be shut down: the file system does not know how");
+            throw new IOException(directory + " cannot be shut down: the file system does not support the ioctl");
         }
     }
 

@@ -13,14 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A Balsa process of this machine, started again and again with the same words. Owned by the test's thread. */
+/** A local Balsa process that can be restarted with the same arguments. Owned by the test's thread. */
 final class ChildProcess implements Machine {
     private static final int STOP_MAX_SECONDS = 20;
     private static final int TAIL_LINES = 30;
-    /** How far up an error is looked for: it has the lines of its stack below it. */
+    /** The number of trailing log lines to search for an error, which is followed by its stack trace. */
     private static final int ERROR_LINES = 200;
 
-    /** They go with this process, however it is ended. */
+    /** The running children, which a shutdown hook kills when this process exits. */
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -35,13 +35,13 @@ final class ChildProcess implements Machine {
     private final List<Ended> ended = new ArrayList<>();
     private @Nullable Process process;
     private @Nullable Path launcher;
-    /** Id of the one that was told to end; written before it is told. */
+    /** The id of the process whose exit is expected. It is written before the signal is sent. */
     private volatile long told;
 
     /**
-     * @param words what follows {@code balsa} in the command line
-     * @param log where its output goes, after what is there
-     * @param prefix what the command line begins with, to run it elsewhere (a network namespace); empty = here
+     * @param words the arguments of {@code balsa}
+     * @param log the file to which the output is appended
+     * @param prefix a command prefix, for example to enter a network namespace; may be empty
      */
     ChildProcess(List<String> words, Path log, List<String> prefix) {
         this.words = List.copyOf(words);
@@ -49,17 +49,17 @@ final class ChildProcess implements Machine {
         this.prefix = List.copyOf(prefix);
     }
 
-    /** What its JVM is started with besides the usual, from its next start on. */
+    /** Adds JVM options, effective from the next start. */
     void jvmOptions(List<String> options) {
         jvmOptions.addAll(options);
     }
 
-    /** Of another version; null: this one. */
+    /** Sets the launcher of another release; null selects this build. */
     void launcher(@Nullable Path other) {
         launcher = other;
     }
 
-    /** What its environment has besides this process's, from its next start on. */
+    /** Adds environment variables, effective from the next start. */
     void environment(Map<String, String> variables) {
         environment.putAll(variables);
     }
@@ -90,14 +90,14 @@ final class ChildProcess implements Machine {
         }
     }
 
-    /** Every time that it ended without having been told to. */
+    /** Returns all unexpected exits. */
     List<Ended> ended() {
         synchronized (ended) {
             return List.copyOf(ended);
         }
     }
 
-    /** It had a reason to end by itself, as often as it did so far. */
+    /** Marks the earlier exits, and that of the current process, as expected. */
     void mayHaveEnded() {
         synchronized (ended) {
             told = pid();
@@ -110,7 +110,7 @@ final class ChildProcess implements Machine {
         return process != null && process.isAlive();
     }
 
-    /** Process id; only while it runs. */
+    /** Returns the process id, which is valid only while the process runs. */
     long pid() {
         return running().pid();
     }
@@ -151,7 +151,7 @@ final class ChildProcess implements Machine {
         new ProcessBuilder("kill", "-" + name, Long.toString(running().pid())).start().waitFor();
     }
 
-    /** The end of what it printed, from its last error on if there is one not far up. */
+    /** Returns the end of the log, or the lines from the last error if there is a recent one. */
     String tail() {
         try {
             List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);

@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a JVM has learned about Balsa's classes, kept for those that start after it, as the launcher does it: a node
- * then starts with half the work, and harnesses start hundreds. Made by one server that serves and stops. Stateless but
- * for the file, which lies beside the jar.
+ * A class data sharing (CDS) archive like the launcher's. It halves the work of starting a node, and the harness starts
+ * hundreds. The archive is created by starting and stopping one server. The only state is the file, which is stored
+ * next to the jar.
  */
 final class ClassArchive {
     private static final int SECONDS_MAX = 60;
 
-    /** Jars alone: the JVM archives nothing that comes from directories. */
+    /** Only jars, because the JVM does not archive classes from directories. */
     private final List<String> classPath;
     private final Path file;
 
@@ -28,7 +28,7 @@ final class ClassArchive {
         this.file = file;
     }
 
-    /** The one for this process's class path; null if Balsa does not run from jars. */
+    /** Returns the archive for this process's class path, or null if Balsa does not run from jars. */
     static @Nullable ClassArchive ofThisProcess() {
         List<String> jars = new ArrayList<>();
         Path beside = null;
@@ -42,15 +42,15 @@ final class ClassArchive {
         return beside == null ? null : new ClassArchive(jars, beside.resolveSibling("chaos.jsa"));
     }
 
-    /** Options and class path of a JVM that uses it. */
+    /** Returns the options and class path of a JVM that uses the archive. */
     List<String> options() {
         return List.of("-XX:SharedArchiveFile=" + file, "-Xlog:cds=off", "-Xlog:cds+dynamic=off",
                 "-Dbalsa.archive=" + file, "-cp", String.join(File.pathSeparator, classPath));
     }
 
-    /** Makes it, if there is none; without it everything works, too. */
+    /** Creates the archive if it is missing or stale. Nodes also work without it. */
     void make(List<String> java) throws IOException {
-        // The JVM does not use that of another build.
+        // The JVM ignores the archive of another build.
         if (Files.exists(file) && classPath.stream().allMatch(this::isOlder)) {
             return;
         }
@@ -88,7 +88,7 @@ final class ClassArchive {
                     return;
                 }
             } catch (IOException notYet) {
-                // It takes seconds.
+                // The server takes a few seconds to start.
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }

@@ -11,11 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Wall clocks of nodes that can be set wrong while they run, by libfaketime in front of the C library: it adds what
- * stands in a file. Clocks that measure how much time has passed stay right, as they do when a machine's clock is set.
- * Thread-safe: stateless.
+ * Skews the wall clocks of running nodes with libfaketime, a preloaded library that adds an offset read from a file.
+ * Monotonic clocks are unaffected, as when a machine's clock is set. Stateless and thread-safe.
  *
- * @param directory where the files are
+ * @param directory the directory of the offset files
  */
 public record Clocks(Path directory) {
     private static final List<Path> LIBRARIES = List.of(
@@ -23,7 +22,7 @@ public record Clocks(Path directory) {
             Path.of("/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1"),
             Path.of("/usr/local/lib/faketime/libfaketimeMT.so.1"));
 
-    /** Whether libfaketime is installed. */
+    /** Returns whether libfaketime is installed. */
     public static boolean available() {
         return library().isPresent();
     }
@@ -32,7 +31,7 @@ public record Clocks(Path directory) {
         return LIBRARIES.stream().filter(Files::exists).findFirst();
     }
 
-    /** What nodes are to be started with, so that their clocks can be set. They are right at first. */
+    /** Configures the nodes to start with libfaketime and an offset of 0. */
     public static Clocks of(Path directory, List<NodeProcess> nodes) throws IOException {
         Clocks clocks = new Clocks(directory);
         String library = library().orElseThrow().toString();
@@ -44,22 +43,23 @@ public record Clocks(Path directory) {
                     // Otherwise the file is read every ten seconds.
                     "FAKETIME_NO_CACHE", "1",
                     "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                    // Its fix for some C libraries has timed waits of a JVM end at once, for ever.
+                    // With this workaround for some C libraries enabled, every timed wait of the JVM returns
+                    // immediately.
                     "FAKETIME_FORCE_MONOTONIC_FIX", "0",
                     "NO_FAKE_STAT", "1"));
         }
         return clocks;
     }
 
-    /** From now on the node's clock is wrong by so much; 0 = right. */
+    /** Sets the offset of a node's clock; 0 restores the correct time. */
     public void set(NodeProcess node, long offsetMillis) throws IOException {
         Path next = directory.resolve("clock" + node.number() + ".next");
         Files.writeString(next, String.format(Locale.ROOT, "%+.3f", offsetMillis / 1000.0));
-        // In one step: the node may read at any time.
+        // The move is atomic because the node may read the file at any time.
         Files.move(next, file(node), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** A process that was killed could not remove what libfaketime had made in shared memory. */
+    /** Removes the shared memory objects of libfaketime that a killed process leaves behind. */
     static void forget(long pid) {
         for (String name : List.of("faketime_shm_", "sem.faketime_sem_")) {
             try {

@@ -5,28 +5,29 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * A program that starts, ends and cuts off nodes which are not processes of this machine: containers, machines behind
- * ssh. It is called with one of these, and its status says whether that worked ({@code alive}: whether it runs).
+ * An external program that starts, stops and partitions nodes that are not local processes, such as containers or
+ * machines reached by ssh. It is called with one of the following commands. Its exit status reports success, or for
+ * {@code alive} whether the node is running.
  *
  * <pre>
  *   start N    stop N    kill N    pause N    resume N    alive N
- *   cut FROM TO            nothing that FROM sends reaches TO any more
- *   lose N PROBABILITY     of what node N is sent by other nodes
- *   slow N KILOBITS        a second, of what node N sends
- *   heal                   everything that nodes send reaches nodes again, as fast as ever
+ *   cut FROM TO            drop all packets from FROM to TO
+ *   lose N PROBABILITY     drop packets from other nodes to node N with this probability
+ *   slow N KILOBITS        limit the outgoing traffic of node N to this rate per second
+ *   heal                   remove all network faults
  * </pre>
  *
- * Nodes count from 1. Thread-safe: stateless.
+ * Nodes are numbered from 1. Stateless and thread-safe.
  *
- * @param nodes how many there are
+ * @param nodes the number of nodes
  */
 public record ControlScript(Path program, int nodes) implements Network {
-    /** @return whether its status was 0 */
+    /** @return whether the exit status was 0 */
     boolean ask(String... words) throws IOException {
         return Shell.end(command(words)).status() == 0;
     }
 
-    /** @throws IOException with what it printed, if its status is not 0 */
+    /** @throws IOException with the program's output, if its exit status is not 0 */
     void invoke(String... words) throws IOException {
         Shell.run(command(words));
     }

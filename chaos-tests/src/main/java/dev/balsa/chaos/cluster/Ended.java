@@ -1,10 +1,10 @@
 package dev.balsa.chaos.cluster;
 
 /**
- * A process ended that nobody had told to. Immutable.
+ * An unexpected exit of a process. Immutable.
  *
- * @param nanos when, as {@link System#nanoTime}
- * @param status of its exit; 128 and more: by a signal
- * @param tail the end of what it printed
+ * @param nanos the time of the exit, from {@link System#nanoTime}
+ * @param status the exit status; 128 or more indicates a signal
+ * @param tail the end of the process's output
  */
 public record Ended(long nanos, int status, String tail) {}

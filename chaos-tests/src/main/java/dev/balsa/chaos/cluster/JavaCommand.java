@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How to start Balsa from the classes that this process runs with. Stateless but for {@link ClassArchive}. */
+/** Builds the command that starts Balsa from this process's classes. Stateless except for {@link ClassArchive}. */
 public final class JavaCommand {
     static final String MAIN = "dev.balsa.node.cli.Balsa";
 
@@ -27,7 +27,7 @@ public final class JavaCommand {
         } else {
             command.addAll(archive.options());
             if (jvmOptions.stream().anyMatch(option -> option.startsWith("-javaagent"))) {
-                // An agent is on this process's class path; the archive's has to come first.
+                // The agent is on this process's class path, but the archive's class path must come first.
                 command.add(command.removeLast() + File.pathSeparator + System.getProperty("java.class.path"));
             }
         }
@@ -35,7 +35,7 @@ public final class JavaCommand {
         return command;
     }
 
-    /** Made when it is first asked for. */
+    /** Returns the archive, creating it on first use. */
     private static synchronized @Nullable ClassArchive archive() throws IOException {
         ClassArchive archive = ClassArchive.ofThisProcess();
         if (archive != null) {
@@ -56,7 +56,7 @@ public final class JavaCommand {
                     .filter(line -> line.startsWith("-"))
                     .forEach(command::add);
         }
-        // Several nodes share a small machine: less heap than the launcher gives (later flags win).
+        // Several nodes share a small machine, so they get less heap than the launcher gives. Later flags win.
         command.addAll(List.of("-Xms64m", "-Xmx192m", "-Xmn48m"));
         String more = System.getenv().getOrDefault("BALSA_JAVA_OPTS", "");
         if (!more.isBlank()) {

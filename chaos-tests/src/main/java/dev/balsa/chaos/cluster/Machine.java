@@ -2,20 +2,20 @@ package dev.balsa.chaos.cluster;
 
 import java.io.IOException;
 
-/** What a node or a proxy runs as: a process of this machine, or something that a script starts and ends elsewhere. */
+/** The process behind a node or proxy: a local child process, or a remote one that a script controls. */
 sealed interface Machine permits ChildProcess, ScriptedMachine {
-    /** Does not wait until it serves. */
+    /** Starts the process without waiting until it is ready. */
     void start() throws IOException;
 
     boolean isAlive();
 
-    /** kill -9: no goodbye, nothing flushed that was not; returns when it is gone. */
+    /** Sends SIGKILL, so nothing is flushed, and waits for the exit. */
     void kill();
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits for the exit. */
     void stop();
 
-    /** Stands still as if the machine had been suspended. */
+    /** Pauses the process as if the machine were suspended. */
     void pause() throws IOException, InterruptedException;
 
     void resume() throws IOException, InterruptedException;

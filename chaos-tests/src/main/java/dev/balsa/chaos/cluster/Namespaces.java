@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Network namespaces of this machine, one a node, on a bridge of their own: so each node has an address of its own and
- * partitions are real. Needs root and iproute2. Owned by the test's thread. Needs iptables and tc, too, for what
- * {@link Network} can do.
+ * One network namespace per node, joined by a dedicated bridge, so that each node has its own address and partitions
+ * are real. Requires root and iproute2, and iptables and tc for the faults of {@link Network}. Owned by the test's
+ * thread.
  *
  * <pre>
  *   root namespace 10.77.0.254 ── bridge ─┬─ node 1  10.77.0.1
@@ -20,7 +20,7 @@ import java.util.List;
  */
 public final class Namespaces implements Network, AutoCloseable {
     private static final String BRIDGE = "balsabr0";
-    /** Locked by the run that has the bridge. */
+    /** Locked by the run that owns the bridge. */
     private static final Path LOCK = Path.of("/run/balsa-chaos.lock");
     private static final String NETWORK = "10.77.0.";
     private static final int HOST = 254;
@@ -33,22 +33,22 @@ public final class Namespaces implements Network, AutoCloseable {
         this.lock = lock;
     }
 
-    /** Another run on this machine has the namespaces. */
+    /** Another run on this machine is using the namespaces. */
     public static final class TakenException extends IOException {
         private static final long serialVersionUID = 1;
 
         TakenException() {
-            super("another run on this machine has the network " + NETWORK + "0: wait for its end");
+            super("another run on this machine is using the network " + NETWORK + "0: wait until it finishes");
         }
     }
 
-    /** Whether this machine lets us. */
+    /** Returns whether this machine permits creating the namespaces. */
     public static boolean available() {
         String probe = "balsap" + ProcessHandle.current().pid();
         quietly("ip", "netns", "del", probe);
         try {
             Shell.run("ip", "netns", "add", probe);
-            // A container may be allowed the one and not the other.
+            // A container may permit namespaces but not links.
             Shell.run("ip", "link", "add", probe + "v", "type", "veth", "peer", "name", "eth0", "netns", probe);
             Shell.run("ip", "link", "add", probe + "b", "type", "bridge");
             Shell.run("nsenter", "--net=/run/netns/" + probe, "ip", "link", "set", "lo", "up");
@@ -62,7 +62,9 @@ public final class Namespaces implements Network, AutoCloseable {
         }
     }
 
-    /** Makes the bridge and the namespaces of nodes 1 to {@code nodes}; leftovers of a killed run are removed first. */
+    /**
+     * Creates the bridge and the namespaces of nodes 1 to {@code nodes}; leftovers of a killed run are removed first.
+     */
     public static Namespaces create(int nodes) throws IOException {
         FileChannel lock = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {
@@ -94,7 +96,7 @@ public final class Namespaces implements Network, AutoCloseable {
         }
     }
 
-    /** Address of this machine's own namespace, where proxies and clients are. */
+    /** Returns the address of the root namespace, in which proxies and clients run. */
     public static String hostAddress() {
         return NETWORK + HOST;
     }
@@ -105,14 +107,14 @@ public final class Namespaces implements Network, AutoCloseable {
     }
 
     /**
-     * What to put before a command so that it runs as node {@code number}'s. Not {@code ip netns exec}: that makes a
-     * mount namespace, too, which would hold the disks of all nodes.
+     * Returns the command prefix that enters a node's namespace. {@code ip netns exec} is avoided because it also
+     * creates a mount namespace, which would keep the disks of all nodes mounted.
      */
     static List<String> prefix(int number) {
         return List.of("nsenter", "--net=/run/netns/" + name(number));
     }
 
-    /** Nothing that node {@code number} sends reaches another node any more; clients still reach it. */
+    /** Drops all packets from a node to other nodes. Clients can still reach it. */
     public void isolate(int number) throws IOException {
         for (int peer = 1; peer <= nodes; peer++) {
             if (peer != number) {

@@ -2,21 +2,24 @@ package dev.balsa.chaos.cluster;
 
 import java.io.IOException;
 
-/** What lies between nodes, and can be broken; clients always reach all of them. Nodes count from 1. */
+/**
+ * The network between the nodes, into which faults can be injected. Clients can always reach every node. Nodes are
+ * numbered from 1.
+ */
 public interface Network {
-    /** Nothing that {@code from} sends reaches {@code to} any more; nobody tells the sender. */
+    /** Silently drops all packets from {@code from} to {@code to}. */
     void cut(int from, int to) throws IOException;
 
     /**
-     * A part of what {@code number} is sent by other nodes is lost.
+     * Drops a random share of the packets that other nodes send to a node.
      *
-     * @param probability 0 to 1
+     * @param probability from 0 to 1
      */
     void lose(int number, double probability) throws IOException;
 
-    /** What {@code number} sends goes through a narrow line. */
+    /** Limits the outgoing bandwidth of a node. */
     void slow(int number, int kilobitsPerSecond) throws IOException;
 
-    /** Everything that nodes send reaches nodes again, as fast as ever. */
+    /** Removes all network faults. */
     void healAll() throws IOException;
 }

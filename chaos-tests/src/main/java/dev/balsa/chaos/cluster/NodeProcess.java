@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One node: a process of this machine, or one elsewhere that a script rules. Owned by the test's thread. */
+/** A node, which is either a local process or a remote one that a script controls. Owned by the test's thread. */
 public final class NodeProcess {
     private static final int ASK_TIMEOUT_MILLIS = 60_000;
 
@@ -17,9 +17,9 @@ public final class NodeProcess {
     private final Ports ports;
     private final Machine machine;
 
-    /** Where a node listens. */
+    /** The host and ports of a node. */
     public record Ports(String host, int plain, int cluster, int raft) {
-        /** As `host:port`, for Raft and status. */
+        /** Returns the Raft address as {@code host:port}. */
         public String raftAddress() {
             return host + ":" + raft;
         }
@@ -28,17 +28,17 @@ public final class NodeProcess {
             return host + ":" + cluster;
         }
 
-        /** A connection to the plain port, which gives up after so long at each step. */
+        /** Connects to the port for non-cluster clients. The timeout applies to the connect and to each read. */
         public RespSocket connect(int timeoutMillis) throws IOException {
             return RespSocket.connect(host, plain, timeoutMillis);
         }
 
-        /** As {@link #connect}, to the port of clients that know the cluster. */
+        /** Like {@link #connect}, but to the port for cluster-aware clients. */
         public RespSocket connectCluster(int timeoutMillis) throws IOException {
             return RespSocket.connect(host, cluster, timeoutMillis);
         }
 
-        /** One command to the plain port, on a connection of its own. */
+        /** Sends one command to the port for non-cluster clients, on a new connection. */
         public String ask(String... command) throws IOException {
             try (RespSocket socket = connect(ASK_TIMEOUT_MILLIS)) {
                 return socket.call(command);
@@ -47,8 +47,8 @@ public final class NodeProcess {
     }
 
     /**
-     * @param home directory of everything that it keeps
-     * @param log where its output goes
+     * @param home the node's data directory
+     * @param log the file that receives its output
      */
     NodeProcess(int number, Path home, Path log, Ports ports, Machine machine) {
         this.number = number;
@@ -58,12 +58,12 @@ public final class NodeProcess {
         this.machine = machine;
     }
 
-    /** Where its replica of group {@code group} keeps log, votes and snapshots. */
+    /** Returns the directory that holds a group's log, votes and snapshots on this node. */
     public Path group(int group) {
         return home.resolve("g" + group);
     }
 
-    /** From 1 on. */
+    /** Returns the node's number, starting at 1. */
     public int number() {
         return number;
     }
@@ -72,12 +72,12 @@ public final class NodeProcess {
         return ports;
     }
 
-    /** Whether that is the address of its cluster port. */
+    /** Returns whether the address is that of this node's cluster port. */
     public boolean isAt(String clusterAddress) {
         return ports.clusterAddress().equals(clusterAddress);
     }
 
-    /** What it printed. */
+    /** Returns the file that holds the node's output. */
     public Path log() {
         return log;
     }
@@ -86,52 +86,52 @@ public final class NodeProcess {
         return machine.isAlive();
     }
 
-    /** Whether it is a process of this machine, with files that can be touched. */
+    /** Returns whether the node is a local process whose files are accessible. */
     public boolean isHere() {
         return machine instanceof ChildProcess;
     }
 
-    /** Process id; only while it runs. */
+    /** Returns the process id, which is valid only while the node runs. */
     public long pid() {
         return child().pid();
     }
 
-    /** Directory of everything that it keeps. */
+    /** Returns the node's data directory. */
     public Path home() {
         return home;
     }
 
-    /** What its JVM is started with besides the usual, from its next start on. */
+    /** Adds JVM options, effective from the next start. */
     public void jvmOptions(List<String> options) {
         child().jvmOptions(options);
     }
 
-    /** The {@code balsa} of another version that it runs from its next start on; null: this version. */
+    /** Sets the launcher of another release, effective from the next start; null selects this build. */
     public void launcher(@Nullable Path other) {
         child().launcher(other);
     }
 
-    /** What its environment has besides this process's, from its next start on. */
+    /** Adds environment variables, effective from the next start. */
     public void environment(Map<String, String> variables) {
         child().environment(variables);
     }
 
-    /** Starts it; does not wait until it serves. */
+    /** Starts the node without waiting until it is ready. */
     public void start() throws IOException {
         machine.start();
     }
 
-    /** kill -9: no goodbye, nothing flushed that was not. */
+    /** Sends SIGKILL, so nothing is flushed. */
     public void kill() {
         machine.kill();
     }
 
-    /** SIGTERM, and waits for the end. */
+    /** Sends SIGTERM and waits for the exit. */
     public void stop() {
         machine.stop();
     }
 
-    /** Stands still as if the machine had been suspended. */
+    /** Pauses the node as if the machine were suspended. */
     public void pause() throws IOException, InterruptedException {
         machine.pause();
     }
@@ -140,17 +140,17 @@ public final class NodeProcess {
         machine.resume();
     }
 
-    /** The end of what it printed, for a failing test's message. */
+    /** Returns the end of the node's log, for the message of a failed test. */
     public String tail() {
         return machine instanceof ChildProcess child ? child.tail() : "(its log is elsewhere)";
     }
 
-    /** Every time that it ended without having been told to; nothing is known of a node elsewhere. */
+    /** Returns all unexpected exits. The list is always empty for a remote node. */
     public List<Ended> ended() {
         return machine instanceof ChildProcess child ? child.ended() : List.of();
     }
 
-    /** It had a reason to end by itself, as often as it did so far. */
+    /** Marks the earlier exits, and that of the current process, as expected. */
     public void mayHaveEnded() {
         child().mayHaveEnded();
     }
@@ -159,6 +159,6 @@ public final class NodeProcess {
         if (machine instanceof ChildProcess child) {
             return child;
         }
-        throw new IllegalStateException("node " + number + " is no process of this machine");
+        throw new IllegalStateException("node " + number + " is not a local process");
     }
 }

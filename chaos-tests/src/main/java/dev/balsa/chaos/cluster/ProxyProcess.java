@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A proxy in front of the nodes, as a process of its own. Owned by the test's thread. */
+/** A separate proxy process in front of the nodes. Owned by the test's thread. */
 public final class ProxyProcess {
     private final InetSocketAddress address;
     private final Path log;
@@ -17,7 +17,7 @@ public final class ProxyProcess {
         this.process = process;
     }
 
-    /** Where clients connect. */
+    /** Returns the address for clients. */
     public InetSocketAddress address() {
         return address;
     }
@@ -26,7 +26,7 @@ public final class ProxyProcess {
         return log;
     }
 
-    /** Counts from the next start on. */
+    /** Adds JVM options, effective from the next start. */
     public void jvmOptions(List<String> options) {
         process.jvmOptions(options);
     }
@@ -35,17 +35,17 @@ public final class ProxyProcess {
         return process.isAlive();
     }
 
-    /** Does not wait until it serves. */
+    /** Starts the proxy without waiting until it is ready. */
     public void start() throws IOException {
         process.start();
     }
 
-    /** Every time that it ended without having been told to. */
+    /** Returns all unexpected exits. */
     public List<Ended> ended() {
         return process.ended();
     }
 
-    /** kill -9. */
+    /** Sends SIGKILL. */
     public void kill() {
         process.kill();
     }

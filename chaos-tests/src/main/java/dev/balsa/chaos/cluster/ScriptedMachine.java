@@ -3,9 +3,9 @@ package dev.balsa.chaos.cluster;
 import java.io.IOException;
 
 /**
- * A node that a {@link ControlScript} starts and ends.
+ * A node that a {@link ControlScript} starts and stops.
  *
- * @param number of the node, from 1
+ * @param number the node's number, starting at 1
  */
 record ScriptedMachine(ControlScript script, int number) implements Machine {
     @Override

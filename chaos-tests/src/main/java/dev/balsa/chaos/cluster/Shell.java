@@ -3,14 +3,14 @@ package dev.balsa.chaos.cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Programs of the system. Stateless. */
+/** Runs external programs. Stateless. */
 final class Shell {
     private Shell() {}
 
-    /** How a program ended. */
+    /** The exit status and output of a program. */
     record Ended(int status, String printed) {}
 
-    /** Runs a program to its end; what it printed is in the exception if it fails. */
+    /** Runs a program to completion, and throws an exception with its output if it fails. */
     static void run(String... command) throws IOException {
         Ended ended = end(command);
         if (ended.status() != 0) {
@@ -18,7 +18,7 @@ final class Shell {
         }
     }
 
-    /** Runs a program to its end, whatever that is. */
+    /** Runs a program to completion and returns the result, whatever the exit status. */
     static Ended end(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -5,10 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A file system of a few MiB in memory, mounted at a directory, that can be filled. Needs root. Owned by the test's
- * thread.
- */
+/** A tmpfs of a few MiB that can be filled. Requires root. Owned by the test's thread. */
 public final class SmallDisk implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 16;
 
@@ -18,7 +15,7 @@ public final class SmallDisk implements AutoCloseable {
         this.mountPoint = mountPoint;
     }
 
-    /** Whether this machine lets us. */
+    /** Returns whether this machine permits mounting it. */
     public static boolean available() {
         try {
             Path probe = Files.createTempDirectory("balsa-mount");
@@ -33,14 +30,14 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Makes the directory, and mounts the disk there. */
+    /** Creates the directory and mounts the file system on it. */
     public static SmallDisk mount(Path directory, int mebibytes) throws IOException {
         Files.createDirectories(directory);
         Shell.run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "balsa-test", directory.toString());
         return new SmallDisk(directory);
     }
 
-    /** Writes a file until there is no room for another byte. */
+    /** Writes a filler file until no space is left. */
     public void fill() throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
         try (OutputStream out = Files.newOutputStream(filler())) {
@@ -56,11 +53,11 @@ public final class SmallDisk implements AutoCloseable {
                 out.write(chunk, 0, size);
             }
         } catch (IOException full) {
-            // That is what was wanted.
+            // Expected: the disk is full.
         }
     }
 
-    /** Takes that file away again. */
+    /** Deletes the filler file. */
     public void free() throws IOException {
         Files.deleteIfExists(filler());
     }

@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Some nodes, each with a directory and addresses of its own, and proxies in front of them. Processes of this machine,
- * unless they were {@link #given}. Owned by the test's thread.
+ * A cluster of nodes, each with its own directory and addresses, and of proxies in front of them. The nodes are local
+ * processes unless they were {@link #given}. Owned by the test's thread.
  */
 public final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final boolean namespaces;
     private final List<String> directives;
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
-    /** By their numbers, with those that were taken out. */
+    /** All nodes by number, including removed ones. */
     private final List<NodeProcess> ever = new CopyOnWriteArrayList<>();
     private final List<String> jvmOptions = new ArrayList<>();
     private final List<ProxyProcess> proxies = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** @param lines of its configuration beside those that all have */
+    /** @param lines configuration lines in addition to the common ones */
     private NodeProcess add(NodeProcess.Ports own, List<String> lines) throws IOException {
         int number = ever.size() + 1;
         Path home = Files.createDirectories(directory.resolve("node" + number)).toAbsolutePath();
@@ -70,7 +70,7 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Prepares (does not start) a cluster; node <i>i</i> gets the loopback address 127.0.1.<i>i</i>, so that its
-     * traffic can be told from the others'.
+     * traffic can be distinguished.
      *
      * @param directives further lines for every node's configuration
      */
@@ -78,7 +78,7 @@ public final class TestCluster implements AutoCloseable {
         return create(new TestCluster(directory, false, List.of(directives)), nodeCount, groupCount);
     }
 
-    /** As {@link #create}, each node in a network namespace of its own ({@link Namespaces}, made before). */
+    /** Like {@link #create}, with each node in its own network namespace. The {@link Namespaces} must already exist. */
     public static TestCluster createInNamespaces(Path directory, int nodeCount, int groupCount, String... directives)
             throws IOException {
         return create(new TestCluster(directory, true, List.of(directives)), nodeCount, groupCount);
@@ -100,21 +100,21 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Prepares (does not start) one node more, which joins the others.
+     * Prepares (does not start) an additional node, which joins the cluster.
      *
-     * @param asked who is there and tells it who else is
+     * @param asked the existing member that the new node contacts
      */
     public NodeProcess addNode(NodeProcess asked) throws IOException {
         return add(ports(ever.size() + 1), List.of("join " + asked.ports().clusterAddress()));
     }
 
-    /** A node is about to be taken out: it may end, and is not started again. */
+    /** Marks a node as being removed: its exit is expected, and it is not restarted. */
     public void retire(NodeProcess node) {
         nodes.remove(node);
         node.mayHaveEnded();
     }
 
-    /** What the JVMs of all nodes and proxies are started with besides the usual, and of nodes that are added. */
+    /** Adds JVM options for all nodes and proxies, including nodes that are added later. */
     public void jvmOptions(List<String> options) {
         jvmOptions.addAll(options);
         nodes.forEach(node -> node.jvmOptions(options));
@@ -122,9 +122,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Nodes that run already, somewhere.
+     * Wraps nodes that are already running elsewhere.
      *
-     * @param directory for what this side keeps
+     * @param directory the directory for the harness's own files
      */
     public static TestCluster given(Path directory, List<NodeProcess.Ports> ports, ControlScript script) {
         TestCluster cluster = new TestCluster(directory, false, List.of());
@@ -136,9 +136,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Prepares (does not start) a proxy that knows all nodes, on this machine's own network.
+     * Prepares (does not start) a proxy in the root network namespace, with all nodes as seeds.
      *
-     * @param directives further lines of its configuration
+     * @param directives additional lines of its configuration
      */
     public ProxyProcess addProxy(String... directives) throws IOException {
         NodeProcess.Ports first = nodes.getFirst().ports();
@@ -167,7 +167,10 @@ public final class TestCluster implements AutoCloseable {
         return String.format(Locale.ROOT, "%040x", number);
     }
 
-    /** Different ones: all are held until the last is found, or the system could give one of them twice. */
+    /**
+     * Returns distinct free ports. All stay bound until the last is found, because the system could otherwise return
+     * one twice.
+     */
     static int[] freePorts(String host, int count) throws IOException {
         if (count == 0) {
             return new int[0];
@@ -183,12 +186,12 @@ public final class TestCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** With those that were taken out. */
+    /** Returns all nodes, including removed ones. */
     public List<NodeProcess> nodesEver() {
         return ever;
     }
 
-    /** Node <i>number</i>, from 1 on. */
+    /** Returns a node by its number, starting at 1. */
     public NodeProcess node(int number) {
         return ever.get(number - 1);
     }
@@ -207,7 +210,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Which node leads the group of slot 0, as the node {@code asked} sees it; 0 = it knows of none or does not answer.
+     * Returns the leader of slot 0's group according to {@code asked}, or 0 if that node knows of none or is
+     * unreachable.
      */
     public int leader(NodeProcess asked) {
         try (RespSocket socket = asked.ports().connectCluster(2_000)) {
@@ -220,7 +224,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Which node leads the group of slot 0, as one that lives sees it, and lives itself; 0 = nobody knows of any. */
+    /** Returns the running leader of slot 0's group according to any running node, or 0 if none is known. */
     public int leader() {
         for (NodeProcess node : nodes) {
             int leader = node.isAlive() ? leader(node) : 0;
@@ -240,7 +244,7 @@ public final class TestCluster implements AutoCloseable {
         return 0;
     }
 
-    /** Whether a write through that node is acknowledged now, and a read of every group answered. */
+    /** Returns whether the node acknowledges a write and answers a read of every group. */
     public static boolean serves(NodeProcess node) {
         try (RespSocket socket = node.ports().connect(2_000)) {
             return socket.call("SET", "probe", "1").equals("+OK") && socket.call("DBSIZE").startsWith(":");
@@ -250,7 +254,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Up to which entry the node has applied the log of each of its groups, in their order; empty = it does not answer.
+     * Returns the applied index of each of the node's groups, in order, or an empty list if the node is unreachable.
      */
     public static List<Long> applied(NodeProcess node) {
         try (RespSocket socket = node.ports().connectCluster(2_000)) {
@@ -269,7 +273,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** The ends of all logs, for a failing test's message. */
+    /** Returns the end of each node's log, for the message of a failed test. */
     public String logs() {
         StringBuilder text = new StringBuilder();
         for (NodeProcess node : nodes) {
@@ -278,7 +282,7 @@ public final class TestCluster implements AutoCloseable {
         return text.toString();
     }
 
-    /** Kills what still runs, unless it was {@link #given}, and removes the directory. */
+    /** Kills the remaining processes, except {@link #given} nodes, and deletes the directory. */
     @Override
     public void close() throws IOException {
         for (NodeProcess node : ever) {

@@ -1,4 +1,4 @@
-/** A real cluster of processes, and what can be done to it from outside. */
+/** A cluster of real processes, and control over their network, disks and clocks. */
 @NullMarked
 package dev.balsa.chaos.cluster;
 

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Operations and values as EDN text, one operation a line. Stateless. */
+/** Reads and writes operations and values as EDN, one operation per line. Stateless. */
 public final class Edn {
     private Edn() {}
 
-    /** An operation as Jepsen writes it. */
+    /** Formats an operation as Jepsen does. */
     public static String write(Op op) {
         StringBuilder text = new StringBuilder(120);
         text.append("{:type :").append(op.type().name().toLowerCase(Locale.ROOT));
@@ -75,7 +75,11 @@ public final class Edn {
         to.append('"');
     }
 
-    /** One operation. @throws IllegalArgumentException with the place where the text is not what it should be */
+    /**
+     * Parses one operation.
+     *
+     * @throws IllegalArgumentException with the position of the syntax error
+     */
     public static Op readOp(String line) {
         Value op = read(line);
         Value process = op.get("process");
@@ -95,7 +99,7 @@ public final class Edn {
         Value value = reader.value();
         reader.skipBlanks();
         if (reader.at < text.length()) {
-            throw reader.wrong("nothing more");
+            throw reader.wrong("the end of the input");
         }
         return value;
     }

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All operations of a run in the order in which they were seen. Immutable. */
+/** All operations of a run, in the order in which they were observed. Immutable. */
 public record History(List<Op> ops) {
     public History {
         ops = List.copyOf(ops);
     }
 
     /**
-     * An operation from its invocation to its end.
+     * The invocation and completion of an operation.
      *
-     * @param end null = nobody knows: it may happen at any time
+     * @param end null if the operation is indeterminate and may take effect at any time after its invocation
      */
     public record Pair(Op invoke, @Nullable Op end) {
         public boolean ok() {
@@ -30,7 +30,7 @@ public record History(List<Op> ops) {
             return end != null && end.type() == Op.Type.FAIL;
         }
 
-        /** Neither known to have happened nor known not to. */
+        /** Returns whether the operation is indeterminate: it may or may not have taken effect. */
         public boolean unknown() {
             return end == null;
         }
@@ -43,12 +43,12 @@ public record History(List<Op> ops) {
             return invoke.nanos();
         }
 
-        /** {@link Long#MAX_VALUE} if the end is unknown. */
+        /** Returns the completion time, or {@link Long#MAX_VALUE} if the operation is indeterminate. */
         public long endNanos() {
             return end == null ? Long.MAX_VALUE : end.nanos();
         }
 
-        /** Place of its end in the history, {@link Long#MAX_VALUE} if unknown. */
+        /** Returns the index of the completion, or {@link Long#MAX_VALUE} if the operation is indeterminate. */
         public long endIndex() {
             return end == null ? Long.MAX_VALUE : end.index();
         }
@@ -57,12 +57,12 @@ public record History(List<Op> ops) {
             return invoke.index();
         }
 
-        /** What it returned, if it ended well; what it was given otherwise. */
+        /** Returns the result if the operation succeeded, otherwise its argument. */
         public Value value() {
             return end != null && end.type() == Op.Type.OK ? end.value() : invoke.value();
         }
 
-        /** For people: what, with what, and what came of it. */
+        /** Returns a readable description of the operation and its outcome. */
         public String text() {
             String outcome = end == null ? "?" : end.type() == Op.Type.OK ? "ok" : "failed";
             return f() + " " + Edn.write(value()) + " (" + outcome + ", process " + invoke.process() + ", index "
@@ -85,7 +85,7 @@ public record History(List<Op> ops) {
             }
             Integer at = open.remove(op.process());
             if (at == null) {
-                throw new IllegalArgumentException("ends without having begun: " + Edn.write(op));
+                throw new IllegalArgumentException("completion without an invocation: " + Edn.write(op));
             }
             if (op.type() != Op.Type.INFO) {
                 pairs.set(at, new Pair(pairs.get(at).invoke(), op));
@@ -94,7 +94,7 @@ public record History(List<Op> ops) {
         return pairs;
     }
 
-    /** What the nemesis did. */
+    /** Returns the operations of the nemesis. */
     public List<Op> faults() {
         return ops.stream().filter(op -> op.process() == Op.NEMESIS).toList();
     }
@@ -112,7 +112,7 @@ public record History(List<Op> ops) {
         return parse(Files.readString(file));
     }
 
-    /** One operation a line; empty lines and comments ({@code ;}) are skipped. */
+    /** Parses one operation per line, skipping empty lines and comments ({@code ;}). */
     public static History parse(String text) {
         return new History(text.lines()
                 .map(String::strip)

@@ -1,29 +1,29 @@
 package dev.balsa.chaos.history;
 
 /**
- * One line of a history: an operation begins, or ends in one of three ways. Immutable.
+ * One line of a history: the invocation of an operation or one of three kinds of completion. Immutable.
  *
- * @param index place in the history, from 0
- * @param process who did it: one at a time each; {@link #NEMESIS} for a fault
- * @param type how it stands
- * @param f what was done ({@code read}, {@code append})
- * @param value what it was given, and once it is known what it returned
- * @param nanos since the run began
- * @param error what the client was told when it failed, or why nobody knows; empty = nothing
+ * @param index the position in the history, starting at 0
+ * @param process the process, which runs one operation at a time; {@link #NEMESIS} for a fault
+ * @param type the kind of event
+ * @param f the name of the operation, such as {@code read} or {@code append}
+ * @param value the argument, or the result once it is known
+ * @param nanos the time since the start of the run
+ * @param error the reason for a failure or an unknown outcome; empty if there is none
  */
 public record Op(long index, int process, Type type, String f, Value value, long nanos, String error) {
-    /** The process that breaks things. */
+    /** The process that injects faults. */
     public static final int NEMESIS = -1;
 
-    /** How an operation stands. */
+    /** The kind of event. */
     public enum Type {
-        /** It begins. */
+        /** The operation was invoked. */
         INVOKE,
-        /** It happened. */
+        /** The operation took effect. */
         OK,
-        /** It did not happen and never will. */
+        /** The operation did not take effect and never will. */
         FAIL,
-        /** It may have happened, or happen at any time from its invocation on. */
+        /** The operation is indeterminate: it may take effect at any time after its invocation, or never. */
         INFO
     }
 
@@ -31,7 +31,7 @@ public record Op(long index, int process, Type type, String f, Value value, long
         return new Op(0, process, type, f, value, 0, "");
     }
 
-    /** The same with place and time. */
+    /** Returns a copy with the given index and time. */
     Op at(long newIndex, long newNanos) {
         return new Op(newIndex, process, type, f, value, newNanos, error);
     }

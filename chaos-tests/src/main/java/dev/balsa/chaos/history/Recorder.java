@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Writes down what clients and the nemesis do, in the order in which it happens: an operation that is written down as
- * ended before another begins did end before it began. Thread-safe (one lock).
+ * Records the operations of clients and the nemesis in real-time order: if an operation is recorded as complete before
+ * another is invoked, it did complete first. Thread-safe (one lock).
  */
 public final class Recorder {
     private final LongSupplier clock;
@@ -27,12 +27,12 @@ public final class Recorder {
         add(Op.of(process, Op.Type.OK, f, value));
     }
 
-    /** It did not happen and never will. */
+    /** Records that an operation did not take effect and never will. */
     public synchronized void fail(int process, String f, Value value, String error) {
         add(new Op(0, process, Op.Type.FAIL, f, value, 0, error));
     }
 
-    /** Nobody knows; the process that did it does nothing more under its number. */
+    /** Records an indeterminate operation. The process number must not be used for further operations. */
     public synchronized void info(int process, String f, Value value, String error) {
         add(new Op(0, process, Op.Type.INFO, f, value, 0, error));
     }
@@ -46,12 +46,12 @@ public final class Recorder {
         return clock.getAsLong() - startNanos;
     }
 
-    /** How many operations have begun or ended so far. */
+    /** Returns the number of invocations and completions so far. */
     public synchronized int size() {
         return ops.size();
     }
 
-    /** All so far. */
+    /** Returns the history so far. */
     public synchronized History history() {
         return new History(ops);
     }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What an operation was given or returned: the part of EDN that histories need. Immutable. */
+/** The argument or result of an operation, in the subset of EDN that histories need. Immutable. */
 public sealed interface Value {
-    /** Nothing, or not known yet. */
+    /** No value, or one that is not known yet. */
     record Nil() implements Value {}
 
-    /** A whole number. */
+    /** An integer. */
     record Int(long number) implements Value {}
 
     /** A keyword, without its colon. */
@@ -27,7 +27,7 @@ public sealed interface Value {
         }
     }
 
-    /** A map, in its order. */
+    /** A map that keeps insertion order. */
     record Table(Map<Value, Value> entries) implements Value {
         public Table {
             entries = new LinkedHashMap<>(entries);
@@ -79,12 +79,12 @@ public sealed interface Value {
         return this instanceof Nil;
     }
 
-    /** This as a number. */
+    /** Returns this value as a number. */
     default long asLong() {
         if (this instanceof Int(long number)) {
             return number;
         }
-        throw new IllegalArgumentException(Edn.write(this) + " is no number");
+        throw new IllegalArgumentException(Edn.write(this) + " is not a number");
     }
 
     /** The items of a vector; none for nil. */
@@ -93,7 +93,7 @@ public sealed interface Value {
             case Vector(List<Value> items) -> items;
             case Nil() -> List.of();
             case Int _, Word _, Text _, Table _ ->
-                    throw new IllegalArgumentException(Edn.write(this) + " is no vector");
+                    throw new IllegalArgumentException(Edn.write(this) + " is not a vector");
         };
     }
 
@@ -102,15 +102,15 @@ public sealed interface Value {
         if (this instanceof Table(Map<Value, Value> entries)) {
             return entries.entrySet();
         }
-        throw new IllegalArgumentException(Edn.write(this) + " is no map");
+        throw new IllegalArgumentException(Edn.write(this) + " is not a map");
     }
 
-    /** What a map holds under a keyword; nil if nothing. */
+    /** Returns a map's value for a keyword, or nil if it has none. */
     default Value get(String name) {
         if (this instanceof Table(Map<Value, Value> entries)) {
             return entries.getOrDefault(word(name), nil());
         }
-        throw new IllegalArgumentException(Edn.write(this) + " is no map");
+        throw new IllegalArgumentException(Edn.write(this) + " is not a map");
     }
 
     /** The name of a keyword, or the text of a string. */
@@ -119,7 +119,7 @@ public sealed interface Value {
             case Word(String name) -> name;
             case Text(String text) -> text;
             case Nil _, Int _, Vector _, Table _ ->
-                    throw new IllegalArgumentException(Edn.write(this) + " is no text");
+                    throw new IllegalArgumentException(Edn.write(this) + " is not a string or keyword");
         };
     }
 }

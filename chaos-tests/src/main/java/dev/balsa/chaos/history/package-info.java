@@ -1,4 +1,4 @@
-/** What clients did and saw, operation by operation, in the form that Knossos and Elle read. */
+/** Histories of client operations, in the format that Knossos and Elle read. */
 @NullMarked
 package dev.balsa.chaos.history;
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** A node is given an administrator's command: to hand over what it leads, or to save a snapshot. */
+/** Sends an administrative command that transfers leadership or saves a snapshot. */
 record AdminCommand(String command) implements Breakage {
     @Override
     public String inject(Arena arena, Random random) {
@@ -19,7 +19,7 @@ record AdminCommand(String command) implements Breakage {
         try (RespSocket socket = node.ports().connect(3_000)) {
             socket.call(command);
         } catch (IOException gone) {
-            // Another fault was there first.
+            // Another fault has made the node unreachable.
         }
     }
 

@@ -17,31 +17,31 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What faults may touch.
+ * The resources that faults act on.
  *
- * @param network null where there are no network namespaces
- * @param disks of the nodes, in their order; empty where there can be none
- * @param clocks of the nodes; null where they cannot be set
- * @param tripwires the directory where processes look whether they are to stop at a step
+ * @param network null if network namespaces are unavailable
+ * @param disks the nodes' disks, in node order; empty if unavailable
+ * @param clocks the nodes' clocks; null if they cannot be set
+ * @param tripwires the directory in which processes check for tripwire files
  */
 public record Arena(
         TestCluster cluster, @Nullable Network network, List<BlockDisk> disks, @Nullable Clocks clocks,
         Connections connections, Path tripwires) {
-    /** All connections of clients. */
+    /** All client connections. */
     public interface Connections {
-        /** They break, whatever is on its way. */
+        /** Closes the connections, regardless of requests in flight. */
         void cut();
 
-        /** The next command of each is sent in part, then its connection breaks. */
+        /** Makes each client send part of its next command and then disconnect. */
         void cutWithinCommands();
     }
 
     private static final long SERVE_MAX_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** The network, for faults that have said that it is needed. */
+    /** Returns the network. Only for faults that declare that they need it. */
     Network wires() {
         if (network == null) {
-            throw new IllegalStateException("no network that can be broken");
+            throw new IllegalStateException("network faults are unavailable");
         }
         return network;
     }
@@ -62,20 +62,20 @@ public record Arena(
         return elsewhere.isEmpty() ? "needs libfaketime (Debian: apt-get install libfaketime)" : elsewhere;
     }
 
-    /** Why the nodes' files cannot be touched, else empty. */
+    /** Returns why the nodes' files are inaccessible, or an empty string. */
     String needsFiles() {
-        return cluster.nodes().stream().allMatch(NodeProcess::isHere) ? "" : "needs nodes that are processes here";
+        return cluster.nodes().stream().allMatch(NodeProcess::isHere) ? "" : "needs nodes that are local processes";
     }
 
-    /** Only for faults that have said that clocks are needed. */
+    /** Sets a node's clock offset. Only for faults that declare that they need clocks. */
     void setClock(NodeProcess node, long offsetMillis) throws IOException {
         if (clocks == null) {
-            throw new IllegalStateException("no clocks that can be set");
+            throw new IllegalStateException("clock faults are unavailable");
         }
         clocks.set(node, offsetMillis);
     }
 
-    /** Only for faults that have said that disks are needed. */
+    /** Returns a node's disk. Only for faults that declare that they need disks. */
     BlockDisk disk(NodeProcess node) {
         return disks.get(node.number() - 1);
     }
@@ -84,7 +84,7 @@ public record Arena(
         return cluster.nodes().size();
     }
 
-    /** How many make a majority. */
+    /** Returns the size of a majority. */
     int majority() {
         return size() / 2 + 1;
     }
@@ -110,7 +110,7 @@ public record Arena(
         return all;
     }
 
-    /** Starts all that do not run. */
+    /** Starts all processes that are not running. */
     void startAll() throws IOException {
         cluster.startAll();
     }
@@ -119,15 +119,16 @@ public record Arena(
         return node.isAlive() && TestCluster.serves(node);
     }
 
-    /** A tenth of a second. */
+    /** Sleeps for 100 ms. */
     void rest() throws InterruptedException {
         Thread.sleep(Duration.ofMillis(100));
     }
 
     /**
-     * Waits until every node has all that any node had a moment ago: then one of them may lose its data.
+     * Waits until every node has applied all that any node had applied at the previous poll. One node can then safely
+     * lose its data.
      *
-     * @return whether that is so within so many seconds
+     * @return false on timeout
      */
     public boolean awaitWhole(int seconds) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -150,7 +151,7 @@ public record Arena(
                 && IntStream.range(0, target.size()).allMatch(i -> applied.get(i) >= target.get(i)));
     }
 
-    /** Waits until a node answers every group's clients again, or for so many seconds. */
+    /** Waits until some node serves all groups again, or until the timeout. */
     public void awaitAnswer(int seconds) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (cluster.nodes().stream().noneMatch(this::serves) && System.nanoTime() < until) {
@@ -165,7 +166,7 @@ public record Arena(
                 .toList();
     }
 
-    /** Until every node answers, for 20 s at most: another fault may keep one from it. */
+    /** Waits until every node serves, for at most 20 s, because another fault may keep a node down. */
     void awaitAllServe() throws InterruptedException {
         long until = System.nanoTime() + SERVE_MAX_NANOS;
         while (!cluster.nodes().stream().allMatch(this::serves) && System.nanoTime() < until) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Kills, or holds up, the process that is the first to come to a step of a command over several groups. */
+/** Kills or pauses the first process that reaches a given step of a cross-group transaction. */
 final class AtCommitStep implements Breakage {
     private static final int LOOKS = 30;
 

@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Has slots move, holds their sender up at a step, and hits the leader of the source, of the target or of the first
- * group right then: each step with each of them in turn.
+ * Starts a slot migration, pauses its sender at a step, and then injects a fault into the leader of the source, the
+ * target or the metadata group. It cycles through all combinations of step and victim.
  */
 final class AtMoveStep implements Breakage {
     private static final Pattern MOVING = Pattern.compile("group (\\d+): \\d+ slots are on their way to group (\\d+)");
-    /** The map follows three seconds after the last step. */
+    /** The number of polls. The cluster map is updated three seconds after the last step. */
     private static final int LOOKS = 100;
 
     private enum Whom { SOURCE, TARGET, FIRST_GROUP }
@@ -26,11 +26,11 @@ final class AtMoveStep implements Breakage {
 
     AtMoveStep(Harm harm) {
         this.harm = harm;
-        // Taken in turn, the harms meet all steps and all victims soon.
+        // Each harm starts at a different offset, so that together they cover all steps and victims sooner.
         this.turn = harm.ordinal() * Tripwire.Step.OF_MOVES.size() - 1;
     }
 
-    /** After so many it has done everything once. */
+    /** Returns the number of injections that cover every combination once. */
     static int turns() {
         return Tripwire.Step.OF_MOVES.size() * Whom.values().length;
     }
@@ -55,7 +55,10 @@ final class AtMoveStep implements Breakage {
         }
     }
 
-    /** Who is held is the source's leader, but at the map it is the target's, and the source has done its part. */
+    /**
+     * Chooses the victim. The paused node is the source's leader, except at the map update, where it is the target's
+     * leader and the source has finished.
+     */
     private static NodeProcess victim(Arena arena, NodeProcess held, Whom whom, Tripwire.Step step) {
         if (whom == Whom.SOURCE || whom == Whom.TARGET && step == Tripwire.Step.BEFORE_MAP) {
             return held;

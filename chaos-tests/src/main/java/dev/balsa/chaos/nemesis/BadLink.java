@@ -4,7 +4,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import java.io.IOException;
 import java.util.Random;
 
-/** Packets to one node are lost, or what it sends goes through a narrow line. */
+/** Drops packets to one node, or limits its outgoing bandwidth. */
 record BadLink(boolean loss) implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException {

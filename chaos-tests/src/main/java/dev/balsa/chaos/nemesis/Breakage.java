@@ -3,16 +3,20 @@ package dev.balsa.chaos.nemesis;
 import java.io.IOException;
 import java.util.Random;
 
-/** What a fault does to a cluster, and how that ends. Owned by the nemesis' thread. */
+/** The injection and healing of a fault. Owned by the nemesis' thread. */
 interface Breakage {
-    /** Whether what a node had acknowledged is gone for good: then nothing else of this kind may happen meanwhile. */
+    /** Returns whether the fault destroys data that a node has acknowledged. Two such faults must not overlap. */
     default boolean destroys() {
         return false;
     }
 
-    /** Breaks something. @return what exactly, for the history */
+    /**
+     * Injects the fault.
+     *
+     * @return a description for the history
+     */
     String inject(Arena arena, Random random) throws IOException, InterruptedException;
 
-    /** Mends it; whatever else had been broken by the same fault is whole, too. */
+    /** Heals the fault, including earlier injections of the same fault. */
     void heal(Arena arena) throws IOException, InterruptedException;
 }

@@ -3,8 +3,8 @@ package dev.balsa.chaos.nemesis;
 import java.util.Random;
 
 /**
- * All connections of clients break: whatever is on its way, or each in the middle of the next command that its client
- * sends. Half a command must never be executed.
+ * Closes all client connections, either immediately or in the middle of each client's next command. A partial command
+ * must never be executed.
  */
 record CutConnections(boolean withinCommands) implements Breakage {
     @Override

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** A node is killed, and a bit of its log or snapshot flipped: it must say so and refuse, not serve what is wrong. */
+/**
+ * Kills a node and flips a bit in its log or snapshot. The node must report the damage and refuse to start rather than
+ * serve corrupt data.
+ */
 final class DamagedLog implements Breakage {
     private static final int REFUSAL_MAX_TENTHS = 600;
 
@@ -52,14 +55,14 @@ final class DamagedLog implements Breakage {
         return name.endsWith(".log") || name.endsWith(".rdb") || name.startsWith("segment");
     }
 
-    /** As docs/operations.md says: if it refuses to start, its group's directory is moved away. */
+    /** Follows docs/guides/recover.md: if the node refuses to start, its group's directory is moved away. */
     @Override
     public void heal(Arena arena) throws IOException, InterruptedException {
         arena.startAll();
         if (!refusal.isEmpty()) {
             NodeProcess victim = arena.cluster().node(Integer.parseInt(refusal));
             refusal = "";
-            // A machine with other work may take its time to find out.
+            // On a busy machine, the node may take a while to detect the damage.
             for (int i = 0; i < REFUSAL_MAX_TENTHS && victim.isAlive() && TestCluster.applied(victim).isEmpty(); i++) {
                 arena.rest();
             }

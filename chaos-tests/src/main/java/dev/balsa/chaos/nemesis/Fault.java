@@ -4,38 +4,42 @@ import java.io.IOException;
 import java.util.Random;
 
 /**
- * A way to break a cluster, and to mend it again: a row of {@link Faults}. Owned by the nemesis' thread.
+ * A fault that can be injected and healed; an entry of {@link Faults}. Owned by the nemesis' thread.
  *
- * @param name as on the command line
- * @param does what it does, in a few words
+ * @param name the name on the command line
+ * @param does a short description
  */
 public record Fault(String name, String does, Need need, Breakage breakage) {
-    /** Why it cannot be done here, empty if it can. */
+    /** Returns why the fault is unavailable on this machine, or an empty string. */
     public String impossible(Arena arena) {
         return need.missing(arena);
     }
 
-    /** Whether what a node had acknowledged is gone for good: then nothing else of this kind may happen meanwhile. */
+    /** Returns whether the fault destroys data that a node has acknowledged. Two such faults must not overlap. */
     public boolean destroys() {
         return breakage.destroys();
     }
 
-    /** Whether clocks are wrong, now or later: then nothing can be said about when keys and locks end. */
+    /** Returns whether the fault skews clocks, in which case the expiry times of keys and locks cannot be checked. */
     public boolean bendsTime() {
         return need == Need.CLOCKS;
     }
 
-    /** Whether processes have to stop at steps for it. */
+    /** Returns whether the fault needs processes to pause at tripwires. */
     public boolean needsTripwires() {
         return need == Need.TRIPWIRES || need == Need.TRIPWIRES_AND_NETWORK;
     }
 
-    /** Breaks something. @return what exactly, for the history */
+    /**
+     * Injects the fault.
+     *
+     * @return a description for the history
+     */
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {
         return breakage.inject(arena, random);
     }
 
-    /** Mends it; whatever else had been broken by the same fault is whole, too. */
+    /** Heals the fault, including earlier injections of the same fault. */
     public void heal(Arena arena) throws IOException, InterruptedException {
         breakage.heal(arena);
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Something else takes all the room on the disk of the leader, of any node or of a majority, and gives it back. */
+/** Fills the disk of the leader, of a random node or of a majority, and frees the space on healing. */
 final class FullDisk implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException {

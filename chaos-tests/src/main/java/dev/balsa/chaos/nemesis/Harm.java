@@ -4,7 +4,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import java.io.IOException;
 import java.util.List;
 
-/** What can be done to one node that a fault has chosen. */
+/** The ways in which a fault can hit the node that it has chosen. */
 enum Harm {
     KILL,
     PAUSE,

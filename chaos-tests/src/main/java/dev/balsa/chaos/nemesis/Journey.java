@@ -9,12 +9,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The life of a cluster in some minutes: it is upgraded, gets two nodes more and twice the groups, each node is
- * replaced, and it becomes as small as it was. One node at a time is killed, paused or cut off meanwhile, so that a
- * majority is always left. Owned by the nemesis' thread.
+ * A cluster's life cycle in a few minutes. The cluster is upgraded, gains two nodes and doubles its groups, has every
+ * node replaced, and shrinks to its original size. Meanwhile one node at a time is killed, paused or partitioned, so a
+ * quorum always remains. Owned by the nemesis' thread.
  */
 public final class Journey {
-    /** How many nodes there are more for a while. */
+    /** The number of nodes that are added temporarily. */
     private static final int MORE_NODES = 2;
     private static final int TIMEOUT_SECONDS = 180;
 
@@ -26,12 +26,12 @@ public final class Journey {
     private final List<Fault> atLeader;
     private int turn;
 
-    /** Where it is played. */
+    /** The callbacks through which the journey injects faults and reports progress. */
     public interface Stage {
-        /** Breaks and mends, and writes that down. */
+        /** Injects and heals a fault, and records both. */
         void suffer(Fault fault) throws InterruptedException;
 
-        /** Says what was done. */
+        /** Reports a step of the journey. */
         void did(String what);
     }
 
@@ -44,7 +44,7 @@ public final class Journey {
         this.atLeader = List.of(Harm.values()).subList(0, atSteps.size()).stream().map(Journey::atLeader).toList();
     }
 
-    /** How many nodes there will have been at its end. */
+    /** Returns the total number of nodes that the journey uses. */
     public static int nodesInAll(int atFirst) {
         return 2 * (atFirst + MORE_NODES);
     }
@@ -54,7 +54,8 @@ public final class Journey {
     }
 
     private static Fault atLeader(Harm harm) {
-        return new Fault("first-group", "the leader of the first group", Need.NOTHING, new Breakage() {
+        return new Fault("first-group",
+                "kill, pause or isolate the leader of the metadata group", Need.NOTHING, new Breakage() {
             @Override
             public String inject(Arena arena, Random random) throws IOException, InterruptedException {
                 NodeProcess leader = AtMoveStep.leader(arena, Operator.report(arena.any(random)), 0, arena.any(random));
@@ -70,10 +71,11 @@ public final class Journey {
     }
 
     /**
-     * Plays it.
+     * Runs the journey.
      *
-     * @param seconds for which faults are aimed at the steps of moves, unless each has met each step before
-     * @throws IllegalStateException if a step does not come to its end
+     * @param seconds the maximum time for injecting faults at migration steps; this phase ends earlier once every fault
+     *     has hit every step
+     * @throws IllegalStateException if a step does not complete
      */
     public void play(int groups, int seconds) throws IOException, InterruptedException {
         int nodes = arena.size();
@@ -101,7 +103,7 @@ public final class Journey {
         roll();
     }
 
-    /** Each node is stopped when it may be, and started as this version. */
+    /** Performs a rolling restart onto this build, stopping each node when that is safe. */
     private void roll() throws IOException, InterruptedException {
         for (NodeProcess node : arena.shuffled(random)) {
             insist("may-stop", node.ports().clusterAddress(), "--wait", "60");
@@ -131,7 +133,7 @@ public final class Journey {
         suffer(atLeader);
     }
 
-    /** Gives an order, has faults meet it, and waits for its end. */
+    /** Requests a change, injects faults while it runs, and waits for it to complete. */
     private void change(List<Fault> faults, String verb, String to) throws InterruptedException {
         insist(verb, to);
         for (int i = 0; i < faults.size(); i++) {
@@ -145,7 +147,7 @@ public final class Journey {
         awaitWhole();
     }
 
-    /** Until every node serves, and any could be lost. */
+    /** Waits until every node serves and the cluster can lose any one of them. */
     private void awaitWhole() throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!cluster.nodes().stream().allMatch(arena::serves) || !Operator.isWhole(arena.any(random))) {
@@ -156,7 +158,7 @@ public final class Journey {
         }
     }
 
-    /** What is refused while the cluster recovers is said again, as an operator would. */
+    /** Retries a command that is rejected while the cluster recovers, as an operator would. */
     private void insist(String... words) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         List<String> heard = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** kill -9: of the leader, of any node, of a majority, of all. */
+/** Sends SIGKILL to the leader, a random node, a majority or all nodes. */
 record Kill(Whom whom) implements Breakage {
     enum Whom {
         ONE,

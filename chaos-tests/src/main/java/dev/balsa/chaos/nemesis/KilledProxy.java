@@ -4,7 +4,10 @@ import dev.balsa.chaos.cluster.ProxyProcess;
 import java.io.IOException;
 import java.util.Random;
 
-/** kill -9 of the proxies: what went through them has an unknown outcome; the nodes answer everybody else. */
+/**
+ * Sends SIGKILL to the proxies. Their requests in flight become indeterminate, and the nodes keep serving other
+ * clients.
+ */
 final class KilledProxy implements Breakage {
     @Override
     public String inject(Arena arena, Random random) {

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a node no longer has: it is kept beside its data for whoever looks for a reason, until more is lost. Stateless.
+ * Simulates data loss. The lost directories are kept in the node's directory for debugging until the next loss.
+ * Stateless.
  */
 final class LostData {
     private static final String PREFIX = "lost-";
 
     private LostData() {}
 
-    /** The node, which does not run, loses these directories. */
+    /** Moves these directories out of use. The node must be stopped. */
     static void move(NodeProcess node, List<Path> groups) throws IOException {
         for (Path earlier : files(node.home(), PREFIX)) {
             remove(earlier);
@@ -26,7 +27,7 @@ final class LostData {
         }
     }
 
-    /** All that a node keeps of its groups. */
+    /** Returns the node's group directories. */
     static List<Path> groups(NodeProcess node) throws IOException {
         return files(node.home(), "g").stream().filter(file -> file.getFileName().toString().matches("g\\d+")).toList();
     }

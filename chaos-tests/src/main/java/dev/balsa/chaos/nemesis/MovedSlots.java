@@ -6,7 +6,7 @@ import dev.balsa.proto.slot.Slots;
 import java.util.List;
 import java.util.Random;
 
-/** Orders a range of slots to another group. They move on while the next faults come. */
+/** Requests the migration of a slot range to another group. The migration continues during the next faults. */
 final class MovedSlots implements Breakage {
     @Override
     public String inject(Arena arena, Random random) {
@@ -32,7 +32,7 @@ final class MovedSlots implements Breakage {
                     "--to", Integer.toString(others.get(random.nextInt(others.size())).id()));
             return new Operator.Said(said.done(), slots + ": " + said.line());
         } catch (IllegalStateException hit) {
-            // Another fault was there first.
+            // Another fault has made the node unreachable.
             return new Operator.Said(false, slots + ": " + hit.getMessage());
         }
     }

@@ -1,6 +1,6 @@
 package dev.balsa.chaos.nemesis;
 
-/** What a fault cannot do without. */
+/** The prerequisite of a fault. */
 enum Need {
     NOTHING,
     NETWORK,
@@ -11,7 +11,7 @@ enum Need {
     TRIPWIRES_AND_NETWORK,
     PROXY;
 
-    /** Why it is not there, empty if it is. */
+    /** Returns why the prerequisite is not met, or an empty string. */
     String missing(Arena arena) {
         return switch (this) {
             case NOTHING -> "";
@@ -20,7 +20,7 @@ enum Need {
             case FILES, TRIPWIRES -> arena.needsFiles();
             case TRIPWIRES_AND_NETWORK -> arena.needsFiles().isEmpty() ? arena.needsNetwork() : arena.needsFiles();
             case CLOCKS -> arena.needsClocks();
-            case PROXY -> arena.cluster().proxies().isEmpty() ? "needs a proxy of this machine" : "";
+            case PROXY -> arena.cluster().proxies().isEmpty() ? "needs a local proxy" : "";
         };
     }
 }

@@ -11,11 +11,11 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What somebody types who looks after a cluster. Functions. */
+/** Runs administrative commands as an operator would. Stateless. */
 final class Operator {
     private Operator() {}
 
-    /** How {@code balsa cluster} has ended, and what it has printed last. */
+    /** The outcome and the last output line of {@code balsa cluster}. */
     record Said(boolean done, String line) {}
 
     static Said cluster(NodeProcess asked, String... words) {
@@ -28,7 +28,7 @@ final class Operator {
         return new Said(status == 0, said.toString().lines().reduce("", (_, last) -> last));
     }
 
-    /** Whether all nodes answer, and each group has the members that the map names, all up to date. */
+    /** Returns whether all nodes are reachable and each group has the members in the cluster map, all up to date. */
     static boolean isWhole(NodeProcess asked) {
         ClusterReport report = report(asked);
         return report.healthy()

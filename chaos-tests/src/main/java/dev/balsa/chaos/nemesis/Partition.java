@@ -5,18 +5,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Nodes that do not hear each other any more; clients reach all of them. */
+/** A network partition between nodes. Clients can still reach all of them. */
 record Partition(Shape shape) implements Breakage {
     enum Shape {
-        /** The leader alone. */
+        /** Isolates the leader. */
         LEADER,
-        /** A minority from a majority. */
+        /** Separates a minority from a majority. */
         HALVES,
-        /** One node sees both halves. */
+        /** Splits the cluster in two halves, with one node connected to both. */
         BRIDGE,
-        /** Each sees its two neighbours only. */
+        /** Connects each node only to its two neighbours. */
         RING,
-        /** The leader is heard by nobody, but hears all; or the other way round. */
+        /** Drops either all outgoing or all incoming packets of the leader. */
         ONE_WAY
     }
 
@@ -27,7 +27,7 @@ record Partition(Shape shape) implements Breakage {
             case LEADER -> {
                 NodeProcess leader = arena.leader(random);
                 apart(arena, List.of(leader), nodes.stream().filter(node -> node != leader).toList());
-                yield Victims.names(List.of(leader)) + " alone";
+                yield Victims.names(List.of(leader)) + " isolated";
             }
             case HALVES -> {
                 List<NodeProcess> minority = nodes.subList(arena.majority(), nodes.size());
@@ -52,7 +52,7 @@ record Partition(Shape shape) implements Breakage {
                                 mute ? other.number() : leader.number());
                     }
                 }
-                yield Victims.names(List.of(leader)) + (mute ? " mute" : " deaf");
+                yield Victims.names(List.of(leader)) + (mute ? " cannot send" : " cannot receive");
             }
         };
     }

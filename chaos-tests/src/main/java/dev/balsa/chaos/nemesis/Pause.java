@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** SIGSTOP, and SIGCONT later: a machine that stood still believes that no time has passed. */
+/** Sends SIGSTOP, and SIGCONT on healing. The paused node resumes with its old view of the cluster. */
 final class Pause implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Nodes are gone, and with them everything that they had written and not synced: files, names and the page cache. */
+/** Kills nodes and discards all that they had not synced: file content, directory entries and the page cache. */
 record PowerFailure(boolean ofAll) implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {

@@ -4,7 +4,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import java.io.IOException;
 import java.util.Random;
 
-/** SIGTERM and start, one node after the other. */
+/** Stops (SIGTERM) and restarts one node at a time. */
 final class RollingRestart implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException, InterruptedException {

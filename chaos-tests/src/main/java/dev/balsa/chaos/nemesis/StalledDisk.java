@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Writes and fdatasyncs stand still, for a tenth of a second to a second and a half, some times over. */
+/** Stalls writes and syncs one to four times, for 0.1 to 1.5 seconds each. */
 final class StalledDisk implements Breakage {
     @Override
     public String inject(Arena arena, Random random) throws IOException {

@@ -4,7 +4,7 @@ import dev.balsa.chaos.cluster.NodeProcess;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Nodes by name. Stateless. */
+/** Formats a list of nodes for the history. Stateless. */
 final class Victims {
     private Victims() {}
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** A node is killed and its directory moved away; it starts empty, is taken out of its groups and in again. */
+/** Kills a node and moves its data away. It restarts empty, is removed from its groups, and is added again. */
 final class WipedDisk implements Breakage {
     @Override
     public boolean destroys() {

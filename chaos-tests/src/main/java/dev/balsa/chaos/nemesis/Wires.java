@@ -16,10 +16,11 @@ record Wires(Arena arena) {
     }
 
     /**
-     * The nodes that stand still; none: a proxy does.
+     * Waits until a process reaches the tripwire.
      *
-     * @param looks of a tenth of a second each
-     * @return null: nobody has come by, and the wire is taken away
+     * @param looks the maximum number of polls, 100 ms apart
+     * @return the paused nodes, an empty list if a proxy is paused, or null on timeout, in which case the tripwire is
+     *     removed
      */
     @Nullable List<NodeProcess> await(Tripwire.Step step, int looks) throws IOException, InterruptedException {
         Path laid = arena.tripwires().resolve(step.name());
@@ -30,7 +31,7 @@ record Wires(Arena arena) {
                 .filter(node -> Files.exists(arena.tripwires().resolve(Tripwire.HIT + node.pid()))).toList();
     }
 
-    /** Whoever stands still goes on. */
+    /** Resumes all processes that are paused at a tripwire. */
     void release() throws IOException {
         try (Stream<Path> hits = Files.list(arena.tripwires())) {
             for (Path hit : hits.toList()) {

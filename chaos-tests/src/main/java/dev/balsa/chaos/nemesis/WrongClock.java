@@ -9,9 +9,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wall clocks are set wrong, by milliseconds up to an hour, forwards or backwards, and set right again; or they jump to
- * and fro (a strobe). What measures how much time has passed stays right. Only time itself may suffer: a key may die
- * too early or too late, as log time follows the leader's clock; nothing else may be wrong.
+ * Skews wall clocks forwards or backwards by between milliseconds and an hour, or makes them oscillate (a strobe).
+ * Monotonic clocks are unaffected. Keys may expire early or late, because log time follows the leader's clock; all
+ * other guarantees must hold.
  */
 final class WrongClock implements Breakage {
     private static final int OFFSET_MIN_MILLIS = 20;
@@ -48,7 +48,7 @@ final class WrongClock implements Breakage {
         return what.toString();
     }
 
-    /** As many small ones as large ones: uniform in its logarithm. */
+    /** Returns a log-uniform offset, so that small and large offsets are equally frequent. */
     private static int offsetMillis(Random random, int max) {
         double times = (double) max / OFFSET_MIN_MILLIS;
         int offset = (int) (OFFSET_MIN_MILLIS * Math.exp(random.nextDouble() * Math.log(times)));
@@ -67,7 +67,7 @@ final class WrongClock implements Breakage {
         }
     }
 
-    /** A thread that sets clocks wrong and right by turns. */
+    /** A thread that alternates clocks between the skewed and the correct time. */
     private static final class Strobe implements Runnable {
         private final Arena arena;
         private final List<NodeProcess> victims;

@@ -1,4 +1,4 @@
-/** What is done to a cluster while clients use it, a file for each fault. */
+/** The faults that are injected into a cluster while clients use it, one class per fault. */
 @NullMarked
 package dev.balsa.chaos.nemesis;
 

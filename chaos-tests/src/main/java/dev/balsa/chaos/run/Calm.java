@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The times at which nothing was broken and everything had had time to settle. Thread-safe (one lock). */
+/** Tracks the periods in which no fault was active and the cluster had had time to settle. Thread-safe (one lock). */
 final class Calm {
-    /** For nodes to start, to be caught up and to be given back what they are preferred for. */
+    /** The time for nodes to start, catch up and regain their preferred leaderships. */
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(15);
 
     private record Period(Instant from, Instant until) {}
@@ -15,23 +15,23 @@ final class Calm {
     private final List<Period> periods = new ArrayList<>();
     private Instant from;
 
-    /** @param start when the cluster began to serve */
+    /** @param start the time at which the cluster began to serve */
     Calm(Instant start) {
         this.from = start;
     }
 
-    /** Something is going to be broken. */
+    /** Called before a fault is injected. */
     synchronized void ends(Instant now) {
         periods.add(new Period(from, now));
         from = Instant.MAX;
     }
 
-    /** All has been mended. */
+    /** Called when all faults have been healed. */
     synchronized void begins(Instant now) {
         from = now;
     }
 
-    /** Whether nothing was broken then, nor shortly before. */
+    /** Returns whether no fault was active at that time or shortly before. */
     synchronized boolean at(Instant moment) {
         return covers(from, Instant.MAX, moment)
                 || periods.stream().anyMatch(period -> covers(period.from, period.until, moment));

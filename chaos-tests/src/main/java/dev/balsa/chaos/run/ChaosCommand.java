@@ -24,34 +24,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa chaos}. */
+/** The {@code balsa chaos} command. */
 @Command(
         name = "balsa chaos",
         sortOptions = false,
         description = {
-            "Starts a real cluster on this machine, drives it with clients while breaking it, and judges the history of "
-                    + "every operation: whether it could have come from one machine that never fails.",
+            "Starts a real cluster on this machine, runs clients against it while injecting faults, and checks that"
+                    + " the history of their operations could have come from a single machine that never fails.",
             "",
-            "Nothing of it touches another cluster. As root each node gets a network namespace of its own "
-                    + "(10.77.0.1, ...), and partitions are real; otherwise nodes are on 127.0.1.x, and faults of the "
-                    + "network are left out."
+            "Without --hosts, no other cluster is affected. As root, each node gets its own network namespace"
+                    + " (10.77.0.1, ...), and partitions are real. Otherwise the nodes listen on 127.0.1.x, and"
+                    + " network faults are skipped."
         },
         footer = {
             "",
-            "In --out you find report.html (verdicts, throughput, latency, faults, pictures of what is wrong), one "
-                    + "history for each workload in Jepsen's EDN (Knossos and Elle read it), and the nodes' logs.",
-            "Exit status: 0 nothing found, 1 something found (or undecided), 2 wrong arguments or a second run.",
+            "The --out directory receives report.html (verdicts, throughput, latency, faults, timelines of anomalies),"
+                    + " one history per workload in Jepsen's EDN format (for Knossos and Elle), and the nodes' logs.",
+            "Exit status: 0 passed, 1 failed or undecided, 2 invalid arguments or another run in progress.",
             "",
-            "A planted bug (--bug) shows that the harness would see one:",
-            "  stale-reads    reads do not ask whether their node still leads",
+            "A planted bug (--bug) verifies that the harness detects it:",
+            "  stale-reads    reads do not confirm that their node is still the leader",
             "  lost-ack       a write of unknown outcome is answered with OK",
             "  double-apply   a write of unknown outcome is sent again, without its request id",
-            "  forgets-void   a command runs although its keys were given back; needs the fault txn-pause",
-            "  passes-loans   nobody waits for keys that are lent",
-            "  returns-early  keys are given back before their command has run",
-            "  resumes-blind  a new leader says that no write of a lost link has run",
-            "  drops-changes  writes are missing in the change stream; needs --backup-points",
-            "  no-fsync       nodes answer before their disks have what they say; needs the fault power-all",
+            "  forgets-void   an aborted transaction still commits; needs the fault txn-pause",
+            "  passes-loans   commands ignore slot locks",
+            "  returns-early  slot locks are released before the commit",
+            "  resumes-blind  session recovery reports that no write of a lost connection was executed",
+            "  drops-changes  writes are missing from the change feed; needs --backup-points",
+            "  no-fsync       nodes acknowledge writes before they are on disk; needs the fault power-all",
             "",
             "Examples:",
             "  balsa chaos                                               a minute of everything on five nodes",
@@ -64,34 +64,35 @@ import picocli.CommandLine.Spec;
             "  balsa chaos --workload set,register --faults power-all --bug no-fsync"
         })
 public final class ChaosCommand implements Callable<Integer> {
-    @Option(names = "--nodes", defaultValue = "5", paramLabel = "N", description = "How many nodes (default 5).")
+    @Option(names = "--nodes", defaultValue = "5", paramLabel = "N", description = "Number of nodes (default 5).")
     private int nodes;
 
     @Option(names = "--groups", defaultValue = "2", paramLabel = "N",
-            description = "Raft groups that the slots are spread over (default 2).")
+            description = "Number of Raft groups (default 2).")
     private int groups;
 
     @Option(names = "--hosts", split = ",", paramLabel = "HOST[:PORT[:CLUSTER-PORT]]",
-            description = "Nodes that run already, node 1 first, instead of a cluster on this machine; all their data "
-                    + "is removed (default ports 6379 and 6479).")
+            description = "Test these running nodes, node 1 first, instead of a local cluster (default ports 6379 and"
+                    + " 6479). Deletes all their data with FLUSHALL.")
     private List<String> hosts = List.of();
 
     @Option(names = "--control", paramLabel = "PROGRAM",
-            description = "With --hosts: what starts and ends nodes and cuts them off, see docs/testing.md.")
+            description = "With --hosts: the program that starts, stops and partitions nodes; see"
+                    + " docs/development/chaos.md.")
     private @Nullable Path control;
 
     @Option(names = "--time", defaultValue = "60s", paramLabel = "TIME",
-            description = "How long clients work: 90s, 10m, 1h (default 60s).")
+            description = "Duration of the run, such as 90s, 10m or 1h (default 60s).")
     @SuppressWarnings("NullAway.Init")
     private String time;
 
     @Option(names = "--workload", split = ",", defaultValue = "all", paramLabel = "NAME",
-            description = "Which ones, all at the same time; see --list (default all).")
+            description = "Workloads to run concurrently; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> workloads;
 
     @Option(names = "--faults", split = ",", defaultValue = "all", paramLabel = "NAME",
-            description = "Which ones, in turn, sometimes two at a time; see --list (default all).")
+            description = "Faults to inject in turn, sometimes two at a time; see --list (default all).")
     @SuppressWarnings("NullAway.Init")
     private List<String> faults;
 
@@ -105,52 +106,53 @@ public final class ChaosCommand implements Callable<Integer> {
     private int backupPoints;
 
     @Option(names = "--journey",
-            description = "Instead of --faults: the cluster is upgraded, gets two nodes more and twice the groups, "
-                    + "each node is replaced, and it shrinks again, while one node at a time is killed, paused or cut "
-                    + "off. Clients go through the proxy, and none may see an error. For --time at most, faults are "
-                    + "aimed at the steps of moves; the rest takes some minutes.")
+            description = "Instead of --faults, upgrade the cluster, add two nodes, double the groups, replace every"
+                    + " node and shrink it again, while one node at a time is killed, paused or isolated. Clients use"
+                    + " the proxy and must see no errors. Faults target slot migration steps for at most --time; the"
+                    + " rest takes a few minutes.")
     private boolean journey;
 
     @Option(names = "--from", paramLabel = "LAUNCHER",
-            description = "With --journey: the 'balsa' of the version that the nodes run at first.")
+            description = "With --journey: the launcher of the release that the nodes start with.")
     private @Nullable Path from;
 
-    @Option(names = "--clients", defaultValue = "5", paramLabel = "N", description = "Of each workload (default 5).")
+    @Option(names = "--clients", defaultValue = "5", paramLabel = "N", description = "Clients per workload (default"
+            + " 5).")
     private int clients;
 
     @Option(names = "--rate", defaultValue = "30", paramLabel = "N",
-            description = "Operations a second of each client, at most (default 30).")
+            description = "Maximum operations per second of each client (default 30).")
     private int rate;
 
     @Option(names = "--value-max", defaultValue = "16", paramLabel = "MEBIBYTES",
-            description = "How large the values of the workload large are at most, 1 to 64 (default 16).")
+            description = "Maximum size of a value in the workload 'large', 1 to 64 (default 16).")
     private int mebibytesMax;
 
     @Option(names = "--seed", paramLabel = "N",
-            description = "Of what is left to chance; the same seed chooses the same operations and faults, but "
-                    + "processes and networks have their own time.")
+            description = "Random seed. The same seed chooses the same operations and faults, but their timing still"
+                    + " varies.")
     private @Nullable Long seed;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "Where the report goes (default chaos-<date>).")
+    @Option(names = "--out", paramLabel = "DIR", description = "Output directory (default chaos-<date>).")
     private @Nullable Path out;
 
     @Option(names = "--bug", defaultValue = "", paramLabel = "NAME",
-            description = "Plants a bug in the nodes, see below.")
+            description = "Plant a bug in the nodes; see below.")
     @SuppressWarnings("NullAway.Init")
     private String bug;
 
     @Option(names = "--set", paramLabel = "'NAME VALUE'",
-            description = "A line of every node's configuration, such as 'election-timeout-millis 2000' for a machine "
-                    + "that has other work.")
+            description = "Add a directive to every node's configuration, such as 'election-timeout-millis 2000' on a"
+                    + " busy machine.")
     private List<String> directives = List.of();
 
-    @Option(names = "--json", description = "The verdicts as JSON instead of a table.")
+    @Option(names = "--json", description = "Print the verdicts as JSON instead of a table.")
     private boolean json;
 
-    @Option(names = "--list", description = "Lists workloads and faults.")
+    @Option(names = "--list", description = "List the workloads and faults.")
     private boolean list;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this help.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     private boolean unusedHelp;
 
     @Spec
@@ -210,11 +212,11 @@ public final class ChaosCommand implements Callable<Integer> {
             List<Fault> chosen = journey ? List.of() : Faults.named(faults);
             PlantedBug.check(bug);
             if (mebibytesMax < 1 || mebibytesMax > 64) {
-                throw new IllegalArgumentException("--value-max is 1 to 64");
+                throw new IllegalArgumentException("--value-max must be 1 to 64");
             }
             if (nodes < 1 || nodes > 9 || groups < 1 || groups > 16 || clients < 1 || rate < 1) {
-                throw new IllegalArgumentException("--nodes is 1 to 9, --groups 1 to 16, --clients and --rate are at "
-                        + "least 1");
+                throw new IllegalArgumentException(
+                        "--nodes must be 1 to 9, --groups 1 to 16, and --clients and --rate at least 1");
             }
             if (backupPoints < 0 || backupPoints > 0 && (journey || !hosts.isEmpty())) {
                 throw new IllegalArgumentException("--backup-points needs a positive number, and cannot be combined "
@@ -232,8 +234,8 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private Plan.@Nullable Travel travel() {
         if (journey ? nodes < 3 || !hosts.isEmpty() : from != null) {
-            throw new IllegalArgumentException("--from goes with --journey, and that with three nodes or more of this"
-                    + " machine");
+            throw new IllegalArgumentException(
+                    "--from requires --journey, and --journey requires at least three local nodes");
         }
         return journey ? new Plan.Travel(from == null ? null : from.toAbsolutePath()) : null;
     }
@@ -243,7 +245,8 @@ public final class ChaosCommand implements Callable<Integer> {
             return null;
         }
         if (hosts.isEmpty() || control == null || !bug.isEmpty()) {
-            throw new IllegalArgumentException("--hosts and --control go together, and without --bug");
+            throw new IllegalArgumentException(
+                    "--hosts and --control require each other, and cannot be combined with --bug");
         }
         return new Plan.Given(hosts.stream().map(ChaosCommand::ports).toList(), control);
     }
@@ -251,16 +254,16 @@ public final class ChaosCommand implements Callable<Integer> {
     private static NodeProcess.Ports ports(String host) {
         String[] words = host.split(":", -1);
         if (words.length > 3 || words[0].isEmpty()) {
-            throw new IllegalArgumentException("--hosts " + host + " is no HOST[:PORT[:CLUSTER-PORT]]");
+            throw new IllegalArgumentException("--hosts " + host + " is not of the form HOST[:PORT[:CLUSTER-PORT]]");
         }
-        // Where Raft listens is nobody's business here.
+        // The harness does not use the Raft port of remote nodes.
         return new NodeProcess.Ports(words[0], words.length > 1 ? Integer.parseInt(words[1]) : 6379,
                 words.length > 2 ? Integer.parseInt(words[2]) : 6479, 0);
     }
 
     private int seconds() {
         if (!time.matches("[1-9][0-9]{0,6}[smh]?")) {
-            throw new IllegalArgumentException("--time " + time + " is no time such as 90s, 10m or 1h");
+            throw new IllegalArgumentException("--time " + time + " is not a duration such as 90s, 10m or 1h");
         }
         int number = Integer.parseInt(time.replaceAll("[smh]", ""));
         return time.endsWith("h") ? number * 3_600 : time.endsWith("m") ? number * 60 : number;
@@ -277,7 +280,7 @@ public final class ChaosCommand implements Callable<Integer> {
                         .append(anomaly.explanation().replace("\n", "\n    ")).append('\n');
             }
         }
-        text.append("\nReplicas at the end: ").append(result.digests().isEmpty() ? "the same" : result.digests());
+        text.append("\nReplicas at the end: ").append(result.digests().isEmpty() ? "identical" : result.digests());
         for (Incident incident : result.incidents()) {
             text.append('\n').append(incident.title()).append(": ")
                     .append(incident.evidence().replace("\n", "\n    "));
@@ -287,9 +290,9 @@ public final class ChaosCommand implements Callable<Integer> {
         if (!result.notInjected().isEmpty()) {
             text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
         }
-        result.troubles().forEach(trouble -> text.append("\nCould not be done: ").append(trouble));
+        result.troubles().forEach(trouble -> text.append("\nFault injection failed: ").append(trouble));
         return text.append("\nReport: ").append(result.plan().out().resolve("report.html").toAbsolutePath())
-                .append(result.good() ? "\nNothing found." : "\nSOMETHING IS WRONG. Again: "
+                .append(result.good() ? "\nNo problems found." : "\nFAILED. To repeat the run: "
                         + result.plan().command()).toString();
     }
 

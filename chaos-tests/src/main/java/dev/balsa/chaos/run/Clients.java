@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of one workload, a thread each, and the history of what they did. A client whose operation has an unknown
- * end goes on as another process, as in Jepsen. Thread-safe.
+ * The clients of one workload, one thread each, and their history. After an indeterminate operation a client continues
+ * under a new process number, as in Jepsen. Thread-safe.
  */
 final class Clients {
     private static final long INSIST_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -63,7 +63,7 @@ final class Clients {
         return recorder;
     }
 
-    /** What comes before the clients, until it has succeeded. */
+    /** Runs the workload's setup operations, retrying each until it succeeds. */
     void first() throws InterruptedException {
         for (Operation operation : workload.first()) {
             insist(operation, false, INSIST_MAX_NANOS);
@@ -84,11 +84,11 @@ final class Clients {
         }
     }
 
-    /** What comes after the clients, written down. */
+    /** Runs and records the workload's final operations. */
     void last() throws InterruptedException {
         long timeout = INSIST_MAX_NANOS;
         for (Operation operation : workload.last()) {
-            // What does not serve for one does not for hundreds.
+            // After one operation has timed out, the remaining ones, possibly hundreds, are tried only once.
             timeout = insist(operation, true, timeout) ? INSIST_MAX_NANOS : 0;
         }
     }
@@ -97,7 +97,7 @@ final class Clients {
         each(Client::cut);
     }
 
-    /** The next command of each is sent in part, then its connection breaks. */
+    /** Makes each client send part of its next command and then disconnect. */
     void cutWithinCommands() {
         each(Client::cutWithinCommand);
     }
@@ -134,7 +134,7 @@ final class Clients {
                     failures++;
                 }
             }
-            // Not in step with the others, and not faster after a failure.
+            // Backs off after a failure, by a varying time so that clients do not retry in step.
             long rest = next - System.nanoTime() + (client == null ? 20_000_000L * (1 + failures % 5) : 0);
             LockSupport.parkNanos(rest);
         }
@@ -145,7 +145,7 @@ final class Clients {
 
     private enum Outcome {
         DONE,
-        /** It failed, and the connection is of no use any more. */
+        /** The operation failed, and the connection is unusable. */
         BROKEN,
         UNKNOWN
     }
@@ -178,7 +178,7 @@ final class Clients {
             recorder.fail(process, f, operation.argument(), String.valueOf(broken.getMessage()));
             return Outcome.BROKEN;
         } catch (IllegalArgumentException | IndexOutOfBoundsException nonsense) {
-            recorder.info(process, f, operation.argument(), "a reply that makes no sense: " + nonsense);
+            recorder.info(process, f, operation.argument(), "unexpected reply: " + nonsense);
             return Outcome.UNKNOWN;
         }
     }
@@ -197,7 +197,10 @@ final class Clients {
         }
     }
 
-    /** To any node, or one time out of three to a proxy if there is one; on a journey no node lives on. */
+    /**
+     * Connects to a random node, or to a proxy one time in three if there is one. A journey always uses the proxy,
+     * because it replaces every node.
+     */
     private Client connect() throws IOException {
         List<ProxyProcess> proxies = cluster.proxies();
         if (!proxies.isEmpty() && (plan.travel() != null || randomInt(3) == 0)) {
@@ -230,10 +233,10 @@ final class Clients {
         }
     }
 
-    /** @return whether it succeeded; it is tried once at least */
+    /** @return whether the operation succeeded; it is tried at least once */
     private boolean insist(Operation operation, boolean recorded, long timeoutNanos) throws InterruptedException {
         int process = plan.clients() * 1_000_000;
-        String trouble = "no node answers";
+        String trouble = "no node is reachable";
         long until = System.nanoTime() + timeoutNanos;
         do {
             Client client = connect(0);
@@ -257,7 +260,7 @@ final class Clients {
             }
         } while (System.nanoTime() < until);
         if (!recorded) {
-            throw new IllegalStateException(kind.name() + " cannot begin: " + trouble);
+            throw new IllegalStateException(kind.name() + " setup failed: " + trouble);
         }
         return false;
     }

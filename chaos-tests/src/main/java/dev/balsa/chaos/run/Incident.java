@@ -12,29 +12,29 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Something that happened to the cluster and that nobody did: a process ended, a group changed its leader while nothing
- * was broken. Immutable.
+ * An event that the harness did not cause: a process exited, or a group changed its leader while no fault was active.
+ * Immutable.
  *
- * @param excuse why it is told and not held against the cluster; empty = it is
- * @param evidence for people; may have several lines
+ * @param excuse why the incident is reported but does not fail the run; empty if it fails the run
+ * @param evidence a readable description, which may have several lines
  */
 public record Incident(String name, String excuse, String evidence) {
-    /** A process did, that nobody had told to. */
-    public static final String ENDED = "ended by itself";
+    /** The name of an unexpected process exit. */
+    public static final String ENDED = "exited unexpectedly";
 
     private static final String LEADER_CHANGED = "leader changed without a fault";
 
-    /** Whether it does not count. */
+    /** Returns whether the incident does not fail the run. */
     public boolean excused() {
         return !excuse.isEmpty();
     }
 
-    /** Its name, and why it does not count if it does not. */
+    /** Returns the name, followed by the excuse if there is one. */
     String title() {
         return excused() ? name + " (" + excuse + ")" : name;
     }
 
-    /** @param startNanos when the clients began, as {@link System#nanoTime} */
+    /** @param startNanos the start time of the clients, from {@link System#nanoTime} */
     static List<Incident> ends(TestCluster cluster, long startNanos) {
         List<Incident> ends = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {
@@ -48,11 +48,11 @@ public record Incident(String name, String excuse, String evidence) {
 
     private static Incident ended(String who, Ended end, long startNanos) {
         return new Incident(ENDED, "", String.format(Locale.ROOT,
-                "%s ended with status %d at %.3f s:%n%s", who, end.status(), (end.nanos() - startNanos) / 1e9,
+                "%s exited with status %d at %.3f s:%n%s", who, end.status(), (end.nanos() - startNanos) / 1e9,
                 end.tail()));
     }
 
-    /** Changes of leader that no fault explains. Only of nodes whose clocks are right and whose logs are here. */
+    /** Returns the leader changes that no fault explains. Requires local nodes with correct clocks. */
     static List<Incident> leaders(TestCluster cluster, Calm calm, Pressure pressure) throws IOException {
         List<List<String>> logs = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {
@@ -69,11 +69,11 @@ public record Incident(String name, String excuse, String evidence) {
                 continue;
             }
             changes.add(new Incident(LEADER_CHANGED, "", String.format(Locale.ROOT, "%s: node %d leads group %s in "
-                    + "term %d; something waited for a processor %.0f %% of the time", taken.at(), taken.node(),
+                    + "term %d; CPU pressure was %.0f %%", taken.at(), taken.node(),
                     taken.group(), taken.term(), pressure.percent(taken.at()))));
         }
         if (starved > 0) {
-            changes.add(new Incident(LEADER_CHANGED, "the machine had no processor left", starved + " times"));
+            changes.add(new Incident(LEADER_CHANGED, "the machine's CPU was saturated", starved + " times"));
         }
         return changes;
     }

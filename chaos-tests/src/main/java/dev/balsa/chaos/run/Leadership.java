@@ -8,15 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who took the lead of which group, and when, as a node's log says.
+ * A node's election as the leader of a group, parsed from its log.
  *
- * @param group such as {@code g0}
- * @param wanted whether the one before had handed it over, as it does when another is preferred
+ * @param group the group's name, such as {@code g0}
+ * @param wanted whether the previous leader transferred leadership, as it does to a preferred leader
  */
 record Leadership(Instant at, int node, String group, long term, boolean wanted) {
     private static final Pattern LEADS = Pattern.compile("^(\\S+Z) .* group (\\w+): leads in term (\\d+)$");
     private static final Pattern HANDED = Pattern.compile("^(\\S+Z) .* group (\\w+): leadership handed to ");
-    /** The one before hears that it was taken when it has been. */
+    /** The tolerance between the two log lines. The previous leader logs a transfer only after it has completed. */
     private static final Duration HANDED_WITHIN = Duration.ofSeconds(5);
 
     private record Handed(Instant at, String group) {}

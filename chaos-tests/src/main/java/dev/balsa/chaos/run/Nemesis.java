@@ -16,14 +16,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Breaks and mends, one fault at a time or two, at random intervals, and writes it into every history. */
+/** Injects and heals faults, one or two at a time, at random intervals, and records them in every history. */
 final class Nemesis implements Runnable, Journey.Stage {
     private static final int CALM_MILLIS_MAX = 4_000;
     private static final int WHOLE_MAX_SECONDS = 30;
     private static final int ANSWER_MAX_SECONDS = 60;
     private static final int BROKEN_MILLIS_MIN = 1_000;
     private static final int BROKEN_MILLIS_MAX = 6_000;
-    /** After so long nothing is broken for a while: what happens then has no excuse. */
+    /** The interval between fault-free periods, in which no leader change can be attributed to a fault. */
     private static final long CALM_EVERY_NANOS = TimeUnit.MINUTES.toNanos(3);
     private static final int LONG_CALM_MILLIS = 30_000;
     private static final String PAUSED_CLIENTS = "backup-check";
@@ -51,14 +51,14 @@ final class Nemesis implements Runnable, Journey.Stage {
         this.progress = progress;
     }
 
-    /** What went wrong with the breaking itself. */
+    /** Returns the errors that occurred while injecting or healing faults. */
     List<String> troubles() {
         synchronized (stopping) {
             return List.copyOf(troubles);
         }
     }
 
-    /** When nothing was broken. */
+    /** Returns the fault-free periods. */
     Calm calm() {
         return calm;
     }
@@ -87,13 +87,13 @@ final class Nemesis implements Runnable, Journey.Stage {
                 }
                 List<Fault> pending = coverage.pending();
                 if (pending.isEmpty() && System.nanoTime() - lastCalm > CALM_EVERY_NANOS) {
-                    progress.accept("nothing, for " + LONG_CALM_MILLIS / 1_000 + " s");
+                    progress.accept("no faults for " + LONG_CALM_MILLIS / 1_000 + " s");
                     rest(LONG_CALM_MILLIS);
                     lastCalm = System.nanoTime();
                     continue;
                 }
                 if (bag.isEmpty()) {
-                    // Every fault has its turn before one comes again.
+                    // Every fault is used once before any is repeated.
                     bag.addAll(pending.isEmpty() ? faults : pending);
                     Collections.shuffle(bag, random);
                 }
@@ -122,7 +122,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         for (Fault fault : chosen) {
             if (fault.destroys() && !arena.awaitWhole(WHOLE_MAX_SECONDS)) {
                 // No system survives the loss of a majority's data.
-                progress.accept("without " + fault.name() + " this time: not every node has its data back");
+                progress.accept("skipping " + fault.name() + " this time: not every node has caught up");
             } else if (inject(fault)) {
                 hit.add(fault);
             }
@@ -131,7 +131,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         for (Fault fault : chosen.reversed()) {
             heal(fault);
         }
-        // A slow machine takes its time to start nodes: one that is always broken shows nothing.
+        // Nodes start slowly on a slow machine, and a cluster that never serves tests nothing.
         arena.awaitAnswer(ANSWER_MAX_SECONDS);
         for (Fault fault : chosen) {
             note("heal-" + fault.name(), "a node serves");
@@ -139,7 +139,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         }
     }
 
-    /** Instead of {@link #run}. */
+    /** Runs a {@link Journey}; an alternative to {@link #run}. */
     void travel(int groups, int seconds) {
         calm.ends(Instant.now());
         try {
@@ -193,7 +193,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         synchronized (stopping) {
             troubles.add(name + ": " + e.getMessage());
         }
-        progress.accept(name + " did not work: " + e.getMessage());
+        progress.accept(name + " failed: " + e.getMessage());
     }
 
     private void note(String f, String what) {
@@ -202,7 +202,7 @@ final class Nemesis implements Runnable, Journey.Stage {
         }
     }
 
-    /** @return false when it is to stop */
+    /** @return false if the nemesis has been stopped */
     private boolean rest(int millis) throws InterruptedException {
         long until = System.nanoTime() + millis * 1_000_000L;
         synchronized (stopping) {

@@ -7,22 +7,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do. Immutable.
+ * The parameters of a run. Immutable.
  *
- * @param groups Raft groups that the slots are spread over
- * @param seconds how long clients work while things break
- * @param workloads by name
+ * @param groups the number of Raft groups
+ * @param seconds how long clients run while faults are injected
+ * @param workloads the names of the workloads
  * @param everyFault whether the run continues past {@code seconds} until each fault has been injected
- * @param backupPoints how many recovery points of a continuous backup are checked; 0 = no backup
- * @param clients of each workload
- * @param rate operations a second of each client, at most
- * @param mebibytesMax how large the values of the workload {@code large} are at most
- * @param seed of everything that is left to chance
- * @param bug planted in the nodes; empty = none
- * @param out directory for histories and the report; the cluster's own files are removed at the end
- * @param directives further lines of every node's configuration
- * @param travel the cluster grows and shrinks, and faults are those of the journey; null = it stays as it is
- * @param given a cluster that runs already; null = one is started on this machine
+ * @param backupPoints the number of recovery points of a continuous backup to check; 0 disables the backup
+ * @param clients the number of clients per workload
+ * @param rate the maximum operations per second of each client
+ * @param mebibytesMax the maximum size of a value in the workload {@code large}
+ * @param seed the seed of all random choices
+ * @param bug the bug to plant in the nodes; empty for none
+ * @param out the directory for histories and the report; the cluster's own files are removed at the end
+ * @param directives additional lines of every node's configuration
+ * @param travel if not null, the run is a journey, which resizes the cluster and chooses its own faults
+ * @param given an existing cluster; if null, one is started on this machine
  */
 public record Plan(
         int nodes,
@@ -42,9 +42,9 @@ public record Plan(
         @Nullable Travel travel,
         @Nullable Given given) {
     /**
-     * How a journey begins.
+     * The parameters of a journey.
      *
-     * @param from the launcher of the version that the nodes run at first; null = this one
+     * @param from the launcher of the release that the nodes start with; null for this build
      */
     public record Travel(@Nullable Path from) {
         private String options() {
@@ -53,10 +53,10 @@ public record Plan(
     }
 
     /**
-     * A cluster that runs already.
+     * An existing cluster.
      *
-     * @param ports where its nodes listen, the first is node 1
-     * @param control program that breaks and mends it, see {@link dev.balsa.chaos.cluster.ControlScript}
+     * @param ports the addresses of its nodes, starting with node 1
+     * @param control the program that injects and heals faults; see {@link dev.balsa.chaos.cluster.ControlScript}
      */
     public record Given(List<NodeProcess.Ports> ports, Path control) {
         public Given {
@@ -76,12 +76,12 @@ public record Plan(
         directives = List.copyOf(directives);
     }
 
-    /** Whether clocks may be wrong: then nothing can be said about when keys and locks end. */
+    /** Returns whether clocks may be skewed, in which case the expiry times of keys and locks cannot be checked. */
     public boolean bendsTime() {
         return faults.stream().anyMatch(Fault::bendsTime);
     }
 
-    /** The command that does the same again. */
+    /** Returns the command that repeats this run. */
     public String command() {
         return "./balsa chaos" + (given == null ? " --nodes " + nodes + " --groups " + groups : given.options())
                 + " --time " + seconds + "s --workload " + String.join(",", workloads)

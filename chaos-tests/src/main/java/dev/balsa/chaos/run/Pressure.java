@@ -8,17 +8,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much of the time something on this machine waited for a processor, as Linux counts it. A node that gets none
- * loses what it leads, and that is nobody's fault but the machine's. Owned by one thread.
+ * Samples CPU pressure (Linux PSI), the share of time in which some task waited for a processor. A starved node loses
+ * its leaderships, which is a fault of the machine rather than of Balsa. Owned by one thread.
  */
 final class Pressure {
-    /** Of the last ten seconds; from there on a node may have stood still for longer than an election takes. */
+    /**
+     * The pressure, averaged over ten seconds, from which a node may have stalled for longer than the election timeout.
+     */
     private static final double STARVED_PERCENT = 80;
     private static final Path CPU = Path.of("/proc/pressure/cpu");
 
     private final TreeMap<Instant, Double> percents = new TreeMap<>();
 
-    /** Looks once. */
+    /** Takes one sample. */
     void tick() {
         try {
             // some avg10=12.34 avg60=...
@@ -26,11 +28,11 @@ final class Pressure {
             int at = line.indexOf("avg10=") + 6;
             percents.put(Instant.now(), Double.parseDouble(line.substring(at, line.indexOf(' ', at))));
         } catch (IOException | RuntimeException unknown) {
-            // Not every machine counts it: then nothing is excused.
+            // Not every kernel reports pressure. Without it, no incident is excused.
         }
     }
 
-    /** As it was next after a moment; 0 = nobody knows. */
+    /** Returns the first sample at or after the given time, otherwise the last sample, or 0 if there is none. */
     double percent(Instant moment) {
         Map.Entry<Instant, Double> next = percents.ceilingEntry(moment);
         Map.Entry<Instant, Double> seen = next == null ? percents.lastEntry() : next;

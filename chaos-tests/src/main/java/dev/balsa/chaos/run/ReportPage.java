@@ -8,7 +8,10 @@ import dev.balsa.chaos.history.Op;
 import java.util.List;
 import java.util.Locale;
 
-/** A run as one HTML page without scripts: verdicts, throughput and latency over time with the faults drawn in. */
+/**
+ * Renders a run as one HTML page without scripts: the verdicts, and throughput and latency over time with the faults
+ * marked.
+ */
 final class ReportPage {
     private static final int WIDTH = 1_000;
     private static final int HEIGHT = 120;
@@ -22,11 +25,11 @@ final class ReportPage {
                 + "sans-serif;margin:2em;max-width:1100px}table{border-collapse:collapse}td,th{border:1px solid #ccc;"
                 + "padding:4px 8px;text-align:left}pre{background:#f6f6f6;padding:8px;overflow:auto}.INVALID{color:"
                 + "#b00;font-weight:bold}.VALID{color:#070}.pic{overflow:auto}</style>\n");
-        page.append("<h1>").append(result.good() ? "Nothing found" : "Something is wrong").append("</h1>\n<pre>")
+        page.append("<h1>").append(result.good() ? "No problems found" : "Failed").append("</h1>\n<pre>")
                 .append(Timeline.escape(result.plan().command())).append("</pre>\n");
-        page.append("<p>Replicas at the end: ").append(result.digests().isEmpty() ? "the same"
+        page.append("<p>Replicas at the end: ").append(result.digests().isEmpty() ? "identical"
                 : Timeline.escape(result.digests())).append("</p>\n");
-        page.append("<p>Processes that ended by themselves, and leaders that changed without a fault: ")
+        page.append("<p>Unexpected process exits and leader changes without a fault: ")
                 .append(result.incidents().isEmpty() ? "none" : String.valueOf(result.incidents().size()))
                 .append("</p>\n");
         for (Incident incident : result.incidents()) {
@@ -38,9 +41,9 @@ final class ReportPage {
                     .append(Timeline.escape(point.toString())).append("</p>\n");
         }
         for (String trouble : result.troubles()) {
-            page.append("<p>Could not be done: ").append(Timeline.escape(trouble)).append("</p>\n");
+            page.append("<p>Fault injection failed: ").append(Timeline.escape(trouble)).append("</p>\n");
         }
-        page.append("<table><tr><th>workload<th>promise<th>verdict<th>looked at<th>service</tr>\n");
+        page.append("<table><tr><th>workload<th>guarantee<th>verdict<th>checked<th>availability</tr>\n");
         for (Result.Part part : result.parts()) {
             page.append("<tr><td><a href=\"#").append(part.workload()).append("\">").append(part.workload())
                     .append("</a><td>").append(part.promise()).append("<td class=\"").append(part.verdict().outcome())
@@ -56,7 +59,7 @@ final class ReportPage {
 
     private static void part(Result.Part part, StringBuilder page) {
         page.append("<h2 id=\"").append(part.workload()).append("\">").append(part.workload()).append("</h2>\n");
-        page.append("<p>Operations a second (blue: ok, red: failed or unknown); slowest of each moment below. "
+        page.append("<p>Operations per second (blue: ok, red: failed or unknown), with the maximum latency below. "
                 + "Grey: a fault.</p>\n").append(charts(part.history()));
         for (Verdict.Anomaly anomaly : part.verdict().anomalies()) {
             page.append("<h3 class=\"INVALID\">").append(Timeline.escape(anomaly.name())).append("</h3><pre>")

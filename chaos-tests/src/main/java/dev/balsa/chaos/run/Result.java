@@ -13,17 +13,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What came of a run. Immutable.
+ * The result of a run. Immutable.
  *
- * @param digests one line if the replicas' states differ at the end; empty if they are the same
- * @param incidents what nobody did
- * @param troubles faults that could not be done
+ * @param digests a one-line description if the replicas' final states differ, otherwise empty
+ * @param incidents the events that the harness did not cause
+ * @param troubles the errors that occurred while injecting or healing faults
  * @param injected how often each fault hit a target
  * @param recoveryPoints the results of the backup check
  */
 public record Result(Plan plan, List<Part> parts, String digests, List<Incident> incidents, List<String> troubles,
         Map<String, Integer> injected, List<RecoveryPoint> recoveryPoints) {
-    /** One workload of it. */
+    /** The result of one workload. */
     public record Part(String workload, String promise, History history, Verdict verdict, Verdict service,
             Availability.Stats figures) {}
 
@@ -54,7 +54,7 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
         return plan.faults().stream().map(Fault::name).filter(name -> !injected.containsKey(name)).toList();
     }
 
-    /** Whether nothing was found, nothing is undecided, and everything recovered. */
+    /** Returns whether no anomaly was found, no check is undecided, and the cluster recovered. */
     public boolean good() {
         return digests.isEmpty() && (plan.travel() == null || troubles.isEmpty())
                 && (!plan.everyFault() || notInjected().isEmpty())
@@ -63,7 +63,7 @@ public record Result(Plan plan, List<Part> parts, String digests, List<Incident>
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }
 
-    /** Whether a checker of data found an anomaly. */
+    /** Returns whether a data checker found an anomaly. */
     public boolean caught() {
         return backupDiffers() || parts.stream().anyMatch(part -> part.verdict.outcome() == Verdict.Outcome.INVALID);
     }

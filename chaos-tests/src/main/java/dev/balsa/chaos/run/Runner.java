@@ -37,30 +37,33 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Does what a plan says. Owned by one thread. */
+/** Executes a {@link Plan}. Owned by one thread. */
 public final class Runner {
     private static final int SERVE_MAX_SECONDS = 180;
     private static final int CALM_MILLIS = 5_000;
     private static final int DIGEST_MAX_SECONDS = 60;
-    /** A node's disk; room for a wiped or damaged log beside the new one, again and again. */
+    /** The size of a node's disk, which repeatedly has to hold a wiped or damaged log next to the new one. */
     private static final int DISK_MEBIBYTES = 4 << 10;
-    /** As the launcher has it: large values go through it. */
+    /** The launcher's heap size, needed because large values pass through the heap. */
     private static final List<String> HEAP_OF_LARGE_VALUES = List.of("-Xmx1g", "-Xmn128m");
-    /** On one machine there is one clock; log time counts whole milliseconds. */
+    /** The tolerated clock error. All nodes share one clock, and log time has millisecond resolution. */
     private static final long SLACK_MILLIS = 10;
-    /** With wrong clocks only order is judged: what was seen dead stays dead, tokens grow. */
+    /**
+     * The tolerance with skewed clocks, which leaves only order to check: expired keys stay expired, and tokens
+     * increase.
+     */
     private static final long NO_TIME_MILLIS = TimeUnit.DAYS.toMillis(30);
 
     private final Plan plan;
     private final Consumer<String> progress;
 
-    /** @param progress hears a line now and then */
+    /** @param progress receives progress messages */
     public Runner(Plan plan, Consumer<String> progress) {
         this.plan = plan;
         this.progress = progress;
     }
 
-    /** Runs it, and leaves histories, nodes' logs and a report in the plan's directory. */
+    /** Runs the plan and writes the histories, the nodes' logs and a report to its output directory. */
     public Result run() throws IOException, InterruptedException {
         Files.createDirectories(plan.out());
         Plan.Given given = plan.given();
@@ -82,10 +85,10 @@ public final class Runner {
         try (TestCluster cluster = TestCluster.given(data, given.ports(), script)) {
             cluster.startAll();
             awaitServing(cluster);
-            // Histories begin with nothing.
+            // The checkers assume an empty initial state.
             try (RespSocket socket = cluster.node(1).ports().connect(10_000)) {
                 if (!socket.call("FLUSHALL").equals("+OK")) {
-                    throw new IllegalStateException("the cluster cannot be emptied");
+                    throw new IllegalStateException("cannot empty the cluster: FLUSHALL failed");
                 }
             }
             return drive(cluster, script, List.of(), null);
@@ -192,7 +195,7 @@ public final class Runner {
         while (!cluster.nodes().stream().allMatch(TestCluster::serves)) {
             boolean ended = cluster.nodes().stream().anyMatch(node -> !node.ended().isEmpty());
             if (ended || System.nanoTime() > until) {
-                throw new IllegalStateException("the cluster does not serve:\n" + cluster.logs());
+                throw new IllegalStateException("the cluster did not become ready:\n" + cluster.logs());
             }
             Thread.sleep(100);
         }
@@ -266,7 +269,7 @@ public final class Runner {
             if (why.isEmpty()) {
                 possible.add(fault);
             } else {
-                progress.accept("without " + fault.name() + ": " + why);
+                progress.accept("skipping " + fault.name() + ": " + why);
             }
         }
         return possible;
@@ -284,7 +287,11 @@ public final class Runner {
         }
     }
 
-    /** Waits until all replicas say the same. @return what they say if they do not */
+    /**
+     * Waits until all replicas report the same digest.
+     *
+     * @return the digests if they still differ, otherwise an empty string
+     */
     private static String digests(TestCluster cluster) throws InterruptedException {
         TreeSet<String> said = new TreeSet<>();
         for (int i = 0; i < DIGEST_MAX_SECONDS * 2; i++) {
@@ -310,7 +317,7 @@ public final class Runner {
         for (Clients clients : all) {
             History history = clients.recorder().history();
             history.write(plan.out().resolve(clients.kind().name() + ".edn"));
-            progress.accept("judging " + clients.kind().name());
+            progress.accept("checking " + clients.kind().name());
             Checker checker = clients.workload().checker();
             Verdict verdict = (plan.travel() == null ? checker : new NoErrors(checker)).check(history);
             Availability availability = new Availability(clients.workload().recoveryMaxMillis());

@@ -1,4 +1,4 @@
-/** A whole run: a cluster, clients, faults, verdicts, a report. */
+/** A complete chaos run: the cluster, clients, faults, verdicts and report. */
 @NullMarked
 package dev.balsa.chaos.run;
 

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 /**
- * Clients that write and remember what was acknowledged: client <i>c</i> alternates {@code SET set:c:n n} and
- * {@code INCR count:c}. A connection that breaks leaves the outcome of its last write unknown; the client goes on at
+ * Clients that write and record which writes were acknowledged. Client <i>c</i> alternates {@code SET set:c:n n} and
+ * {@code INCR count:c}. A broken connection leaves the outcome of its last write unknown, and the client continues on
  * another node. Thread-safe.
  */
 public final class AcknowledgedWrites implements AutoCloseable {
@@ -32,7 +32,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
 
-    /** @param target where attempt {@code i} of a client connects to */
+    /** @param target maps a client's attempt number to the node to connect to */
     public AcknowledgedWrites(int clients, IntFunction<NodeProcess.Ports> target) {
         this.clients = clients;
         this.target = target;
@@ -90,7 +90,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
     }
 
     private void increment(int client, RespSocket socket) throws IOException {
-        // Unknown until the reply says otherwise.
+        // The increment counts as indeterminate until the reply arrives.
         unknownIncrements.incrementAndGet(client);
         String reply = socket.call("INCR", "count:" + client);
         unknownIncrements.decrementAndGet(client);
@@ -130,7 +130,10 @@ public final class AcknowledgedWrites implements AutoCloseable {
         }
     }
 
-    /** Reads everything back and returns what is wrong; empty = nothing acknowledged was lost or done twice. */
+    /**
+     * Reads all data back and returns the discrepancies. An empty list means that no acknowledged write was lost or
+     * applied twice.
+     */
     public List<String> verify(NodeProcess.Ports node) throws IOException {
         List<String> wrong = new ArrayList<>();
         try (RespSocket socket = node.connect(10_000)) {
@@ -158,7 +161,7 @@ public final class AcknowledgedWrites implements AutoCloseable {
         List<String> values = socket.calls(keys.stream().map(key -> List.of("GET", key)).toList());
         for (int i = 0; i < keys.size(); i++) {
             if (!values.get(i).equals("$" + acknowledged.get(i))) {
-                wrong.add("SET " + keys.get(i) + " was acknowledged, GET says " + values.get(i));
+                wrong.add("SET " + keys.get(i) + " was acknowledged, GET returns " + values.get(i));
             }
         }
     }

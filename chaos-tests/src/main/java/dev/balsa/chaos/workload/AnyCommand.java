@@ -8,16 +8,16 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 
-/** Sends commands of which only is known that they must be answered. Stateless. */
+/** Sends arbitrary commands, whose only requirement is that they get a reply. Stateless. */
 final class AnyCommand {
-    /** Nobody has executed what is answered so. */
+    /** The prefixes of errors that mean that the command was not executed. */
     private static final List<String> UNSERVED =
             List.of("CLUSTERDOWN", "TRYAGAIN", "MISCONF", "LOADING", "OOM ", "BUSY ");
     private static final int SHOWN_MAX = 400;
 
     private AnyCommand() {}
 
-    /** @return what it says; an error is an answer like any other and comes as nil */
+    /** @return the reply; an ordinary error counts as a valid reply and yields nil */
     static Value send(Client client, String... command) throws IOException, Refused {
         try {
             return checked(client, client.write(command), command);
@@ -36,7 +36,7 @@ final class AnyCommand {
         return UNSERVED.stream().anyMatch(refused.reason()::startsWith);
     }
 
-    /** Looks for errors within an array, as EXEC and scripts reply them. */
+    /** Checks for internal errors inside an array, as returned by EXEC and scripts. */
     static Value checked(Client client, Value reply, String... command) throws IOException {
         if (reply instanceof Value.Text(String text) && text.startsWith("\0-")) {
             checkInternal(client, text.substring(2), command);
@@ -49,7 +49,7 @@ final class AnyCommand {
         return reply;
     }
 
-    /** What else such a command has done is unknown. */
+    /** Treats an internal error as an unknown outcome, because the command may have had partial effects. */
     static void checkInternal(Client client, String error, String... command) throws IOException {
         if (Answers.isInternal(error)) {
             throw client.partly(new Refused(error + " for " + shown(command)));

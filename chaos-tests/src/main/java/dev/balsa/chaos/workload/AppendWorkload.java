@@ -19,7 +19,7 @@ final class AppendWorkload implements Workload {
     private long value;
     private long count;
 
-    /** @param keys how their names begin; a hash tag keeps them in one group */
+    /** @param keys the prefix of the keys; a hash tag keeps them in one group */
     AppendWorkload(String keys) {
         this.keys = keys;
     }

@@ -18,7 +18,7 @@ final class BankWorkload implements Workload {
 
     private final String accounts;
 
-    /** @param accounts how their keys begin; a hash tag keeps them in one group */
+    /** @param accounts the prefix of the account keys; a hash tag keeps them in one group */
     BankWorkload(String accounts) {
         this.accounts = accounts;
     }

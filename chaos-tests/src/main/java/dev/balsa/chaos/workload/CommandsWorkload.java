@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every command on a few keys that they share, with arguments that nobody expects: alone, in MULTI and in scripts. */
+/** Runs every command with unusual arguments on a few shared keys: directly, in MULTI and in scripts. */
 final class CommandsWorkload extends MarkingWorkload {
-    /** Runs the commands that follow each other in ARGV, each after the number of its words. */
+    /** Runs the commands in ARGV, each of which is preceded by its number of words. */
     private static final String SCRIPT = """
             redis.call('rpush', KEYS[1], ARGV[1])
             local said, i = {}, 2
@@ -59,7 +59,7 @@ final class CommandsWorkload extends MarkingWorkload {
     }
 
     private Operation alone(String[] command) {
-        // A long history has millions of them.
+        // The names are interned because a long history has millions of them.
         Value name = names.computeIfAbsent(command[0].toLowerCase(Locale.ROOT), Value::word);
         return new Operation("run", name, client -> {
             AnyCommand.send(client, command);
@@ -81,7 +81,7 @@ final class CommandsWorkload extends MarkingWorkload {
         });
     }
 
-    /** A command that is refused here has EXEC refuse all. */
+    /** Queues a command. If it is rejected, EXEC aborts the transaction. */
     private static void queue(Client client, String... command) throws IOException, Refused {
         try {
             client.read(command);

@@ -8,7 +8,10 @@ import dev.balsa.chaos.history.Value;
 import java.util.List;
 import java.util.Random;
 
-/** INCRBY and GET on two keys at a time: every sum once, none skipped but by an increment of unknown end. */
+/**
+ * INCRBY and GET on two keys at a time. Each sum must occur once, and only an indeterminate increment may explain a
+ * gap.
+ */
 final class CounterWorkload implements Workload {
     private static final int KEYS = 2;
     private static final int OPERATIONS_A_KEY = 600;

@@ -7,7 +7,7 @@ import dev.balsa.chaos.history.Value;
 import java.util.List;
 import java.util.Random;
 
-/** SET PX of fresh keys, and GET of the newest ones: alive until their time, dead from then on. */
+/** SET PX of new keys, and GET of the newest ones. A key must exist until its expiry time and not afterwards. */
 final class ExpiryWorkload implements Workload {
     private static final int READ_AMONG = 12;
 

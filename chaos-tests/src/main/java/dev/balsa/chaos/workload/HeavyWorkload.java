@@ -1,16 +1,16 @@
 package dev.balsa.chaos.workload;
 
-/** A workload whose commands may take long, at first and when a node that starts runs its log again. */
+/** A workload whose commands may be slow, both when first executed and when a restarting node replays its log. */
 interface HeavyWorkload extends Workload {
-    /** Long enough for a machine that has other work: whoever waits longer waits for ever. */
+    /** Long enough for a busy machine, so that a timeout indicates a hang. */
     @Override
     default int timeoutMillis() {
         return 60_000;
     }
 
     /**
-     * A start runs the newest part of the log again, up to as many bytes as there are data, and seconds of scripts: on
-     * every node at once if all had failed.
+     * A restart replays the tail of the log, which may be as large as the data set and contain seconds of script
+     * execution. If all nodes failed, they all do so at the same time.
      */
     @Override
     default int recoveryMaxMillis() {

@@ -3,11 +3,11 @@ package dev.balsa.chaos.workload;
 import java.util.List;
 import java.util.Random;
 
-/** Lua that a server must survive. KEYS[2] is theirs. Stateless. */
+/** Lua scripts that a server must survive. They may use KEYS[2] freely. Stateless. */
 final class HostileScripts {
     /**
-     * They run for up to two seconds on every replica, until a limit ends them, and again when a node that starts
-     * repeats its log: one out of so many, or nobody else has a turn.
+     * One in this many scripts is endless. It runs on every replica for up to two seconds until a limit stops it, and
+     * again on log replay, so a higher share would starve the other workloads.
      */
     private static final int ENDLESS_ONE_OF = 1_500;
 

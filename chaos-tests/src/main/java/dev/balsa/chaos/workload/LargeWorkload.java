@@ -14,17 +14,17 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * SET, APPEND, SETRANGE and GET of large strings, RPUSH and LRANGE of large elements, on a few keys at a time. Each
- * block of a value tells who wrote it, so a reader sees whether it is whole.
+ * SET, APPEND, SETRANGE and GET of large strings, and RPUSH and LRANGE of large elements, on a few keys at a time. Each
+ * block of a value identifies the operation that wrote it, so a reader can detect a torn value.
  */
 final class LargeWorkload implements HeavyWorkload {
-    /** One of them a list. */
+    /** The number of keys in use, one of which is a list. */
     private static final int KEYS = 3;
-    /** Commands on their way to a key may make it again: it is removed when others have come and gone. */
+    /** The number of retired keys to keep. Commands in flight could re-create a key, so its deletion is delayed. */
     private static final int OLD_KEYS = 1;
     private static final int OPERATIONS_A_KEY = 50;
     private static final int BLOCKS_MIN = 16;
-    /** The smallest piece is so much smaller than the largest value. */
+    /** The ratio of the largest value to the smallest piece. */
     private static final int SPREAD = 256;
     private static final int BLOCKS_A_MEBIBYTE = (1 << 20) / Piece.BLOCK_BYTES;
 
@@ -33,12 +33,12 @@ final class LargeWorkload implements HeavyWorkload {
     private final Queue<Long> old = new ConcurrentLinkedQueue<>();
     private long count;
 
-    /** What is known of a key while it is in use. */
+    /** The state of a key while it is in use. */
     private static final class Key {
         final long number;
         final int blocksMax;
         int operations;
-        /** If all went well. */
+        /** The size of the value, assuming that all writes succeeded. */
         int blocks;
 
         Key(long number, int blocksMax) {
@@ -55,7 +55,7 @@ final class LargeWorkload implements HeavyWorkload {
         }
     }
 
-    /** @param mebibytesMax of one value */
+    /** @param mebibytesMax the maximum size of a value */
     LargeWorkload(int mebibytesMax) {
         this.blocksMax = mebibytesMax * BLOCKS_A_MEBIBYTE;
     }
@@ -71,7 +71,7 @@ final class LargeWorkload implements HeavyWorkload {
             return delete(old.remove(), true);
         }
         while (keys.size() < KEYS) {
-            // Most are smaller than the largest: a machine has other things to do.
+            // Most keys get a smaller limit, which keeps the load on the machine moderate.
             keys.add(new Key(keys.size(), blocksMax >> random.nextInt(4)));
         }
         int place = random.nextInt(KEYS);
@@ -103,7 +103,10 @@ final class LargeWorkload implements HeavyWorkload {
         return range(key, at, piece);
     }
 
-    /** Half of them twice as large as the other half, and so on: large ones cost more than they are many. */
+    /**
+     * Returns a Pareto-distributed size: each doubling is half as likely, so large pieces are rare but account for much
+     * of the data.
+     */
     private int blocks(Random random, int most) {
         return (int) Math.min(most, Math.max(BLOCKS_MIN, blocksMax / SPREAD) / (1 - random.nextDouble()));
     }
@@ -146,7 +149,10 @@ final class LargeWorkload implements HeavyWorkload {
         });
     }
 
-    /** An old one until it has worked: otherwise such values would fill the memory. */
+    /**
+     * Deletes a key. A retired key is retried until the deletion succeeds, because leftover values would fill the
+     * memory.
+     */
     private Operation delete(long key, boolean isOld) {
         Value argument = Value.vector(Value.of(key), Value.nil());
         return new Operation("delete", argument, client -> {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** SET NX PX together with INCR of a fencing token, and DELEX IFEQ to let go. */
+/** Acquires a lock with SET NX PX and an INCR of the fencing token, and releases it with DELEX IFEQ. */
 final class LockWorkload implements Workload {
     private static final long MILLIS = 1_500;
 

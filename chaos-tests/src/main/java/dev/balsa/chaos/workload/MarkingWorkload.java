@@ -5,7 +5,10 @@ import dev.balsa.chaos.check.Checker;
 import dev.balsa.chaos.workload.Marks.Mark;
 import java.util.List;
 
-/** Scripts and transactions that do anything and leave a mark: each must be answered, and its mark stay, once. */
+/**
+ * A workload of arbitrary scripts and transactions that each leave a mark. Each must get a reply, and its mark must
+ * persist exactly once.
+ */
 abstract class MarkingWorkload implements HeavyWorkload {
     final Marks marks;
 
@@ -14,7 +17,9 @@ abstract class MarkingWorkload implements HeavyWorkload {
         marks = new Marks(tag);
     }
 
-    /** A script that leaves a mark before anything can go wrong: an error of its own comes after that. */
+    /**
+     * Returns an operation for a script that leaves its mark first, so that the mark is there even if the script fails.
+     */
     static Operation marking(Mark mark, String... command) {
         return new Operation("add", mark.value(), client -> {
             AnyCommand.send(client, command);

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * Numbers that commands leave in lists, each once: what was acknowledged has left its mark, and no more than one. Owned
- * by a workload, under its lock.
+ * Unique numbers that commands append to lists. An acknowledged command must have left exactly one mark. Owned by a
+ * workload and guarded by its lock.
  */
 final class Marks {
     private static final int MARKS_A_KEY = 400;
@@ -20,12 +20,12 @@ final class Marks {
     private final String prefix;
     private long count;
 
-    /** @param prefix of the lists' names */
+    /** @param prefix the prefix of the lists' keys */
     Marks(String prefix) {
         this.prefix = prefix;
     }
 
-    /** One more. */
+    /** A mark and the list that receives it. */
     record Mark(String list, String number, Value value) {}
 
     Mark next() {
@@ -34,7 +34,7 @@ final class Marks {
         return new Mark(list(key), Long.toString(number), Value.numbers(List.of(key, number)));
     }
 
-    /** The marks of the newest list. */
+    /** Returns an operation that reads the newest list. */
     Operation read() {
         return read(count / MARKS_A_KEY);
     }
@@ -52,7 +52,7 @@ final class Marks {
         return prefix + "marks:" + key;
     }
 
-    /** Of operations {@code add} and {@code read}. */
+    /** Returns the checker for the operations {@code add} and {@code read}. */
     static Checker checker() {
         return new EachKey(new SetMembers(), Set.of("add", "read"));
     }

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** LPUSH to a list, BLMOVE from there to a list of another group, and BRPOP over both groups from that one. */
+/**
+ * LPUSH to a list, BLMOVE from it to a list in another group, and a cross-group BRPOP that takes from the second list.
+ */
 final class MovedQueueWorkload implements Workload {
     private static final String IN = "{b}queue:in";
     private static final String OUT = "{a}queue:out";

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * MSET, MGET, DEL and EXISTS over two pairs of keys that lie in different groups, and RENAME of one key between three
- * names of a group. The front splits a command by group: what is promised is that a pair is always seen whole.
+ * MSET, MGET, DEL and EXISTS over two pairs of keys in different groups, and RENAME of one key between three names in
+ * one group. The frontend may split a command by group, so the guarantee is that each pair is read and written
+ * atomically.
  */
 final class MultiWorkload implements Workload {
-    /** Slots 15495 and 3300: of different groups, however many there are. */
+    /** Slots 15495 and 3300, which are in different groups whenever there are several. */
     private static final List<String> TAGS = List.of("{a}", "{b}");
     private static final int OPERATIONS_A_KEY = 400;
     private static final int PLACES = 3;
@@ -77,7 +78,7 @@ final class MultiWorkload implements Workload {
         });
     }
 
-    /** An error says that a part of it was not executed; others may have been. */
+    /** Runs a split command. An error means that one part was not executed, but others may have been. */
     private static Value split(Client client, String[] command) throws IOException, Refused {
         try {
             return client.write(command);
@@ -89,7 +90,7 @@ final class MultiWorkload implements Workload {
     private static String[] command(String name, long key, String value) {
         List<String> words = new ArrayList<>(List.of(name));
         for (int i = 0; i < 2; i++) {
-            // Their parts are put together again from what stood apart.
+            // The groups' keys are interleaved, so the frontend has to reassemble the reply.
             for (String tag : TAGS) {
                 words.add(tag + "pair:" + key + ":" + i);
                 if (!value.isEmpty()) {
@@ -100,7 +101,7 @@ final class MultiWorkload implements Workload {
         return words.toArray(String[]::new);
     }
 
-    /** The four values in the order of {@link #command}, nil for a key that is not there. */
+    /** The four values in the order of {@link #command}, nil for a key that does not exist. */
     private static Value numbers(Value replies) {
         return Value.vector(replies.asList().stream()
                 .map(reply -> reply.isNil() ? reply : Value.of(Client.number(reply, 0)))

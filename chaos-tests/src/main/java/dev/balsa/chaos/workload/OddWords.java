@@ -3,11 +3,11 @@ package dev.balsa.chaos.workload;
 import java.util.Random;
 
 /**
- * Arguments of commands: mostly such as make sense, so that commands meet on the same members, and often enough such as
- * nobody expects. None of them asks for more than a server has, or to wait for ever. A function of the given chance.
+ * Generates command arguments: mostly plausible ones, so that commands touch the same members, and regularly malformed
+ * or extreme ones. None exhausts the server's resources or blocks forever. Deterministic for a given {@code Random}.
  */
 final class OddWords {
-    /** Never the name of another workload's key: a wrong count of keys makes keys of such words. */
+    /** None of these is a key of another workload, because a wrong key count turns such arguments into keys. */
     private static final String[] TEXTS = {
         "", " ", "\0", "\r\n", "\u00ff\u00fe", "%s%n", "nil", "NaN", "-0", "[", "(", "{any}", "\"", "'", "*", "$-1",
         "9223372036854775808", "1e400", "0.1", "3", "-7"};
@@ -20,7 +20,7 @@ final class OddWords {
     private static final String[] RANGES = {"-inf", "+inf", "(1", "3", "[m1", "(m5", "-", "+", "nan", "m"};
     private static final String[] PATTERNS = {"*", "{any}*", "m?", "[", "[a-", "\\", "{any}1->m1", "#", "nosort", ""};
 
-    /** So large that a reply or a value cannot be held is no test of a server but of its machine. */
+    /** Larger offsets would produce replies or values that test the machine's memory rather than the server. */
     private static final int OFFSET_MAX = 100_000;
 
     private final Random random;
@@ -52,7 +52,7 @@ final class OddWords {
 
     String integer(String name) {
         return switch (name) {
-            // 0 would be for ever.
+            // A timeout of 0 would block forever.
             case "timeout", "milliseconds" -> random.nextInt(12) == 0 ? one("-1", "abc", "", "1.5x")
                     : Integer.toString(1 + random.nextInt(150));
             case "offset" -> random.nextInt(12) == 0 ? one(NUMBERS) : Integer.toString(random.nextInt(OFFSET_MAX));
@@ -72,7 +72,7 @@ final class OddWords {
         return one(PATTERNS);
     }
 
-    /** Long ago, soon, or never. */
+    /** Returns a Unix time in the distant past or future, or an invalid one. */
     String time() {
         return one("1", "0", "-1", "9999999999", "99999999999999", "9223372036854775807", "soon");
     }

@@ -12,17 +12,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A large value, or a part of one, that can be told from any other: blocks which begin with the number of the operation
- * that wrote them and their place in it, and go on with bytes that follow from these two. Immutable.
+ * A uniquely identifiable large value, or a part of one. Each block starts with the number of the operation that wrote
+ * it and its position, followed by bytes derived from those two. Immutable.
  *
- * @param number from 1 on; 0 is what nobody wrote
+ * @param number the operation's number, starting at 1; 0 denotes zero padding
  */
 record Piece(long number, int blocks) implements Bulk {
     static final int BLOCK_BYTES = 4096;
 
     private static final int BLOCK_LONGS = BLOCK_BYTES / Long.BYTES;
     private static final long MIXED = 0x9e3779b97f4a7c15L;
-    /** Of a block that is not as anybody wrote it. */
+    /** The number reported for a corrupt block. */
     private static final long DAMAGED = -1;
 
     @Override
@@ -48,7 +48,7 @@ record Piece(long number, int blocks) implements Bulk {
         }
     }
 
-    /** A value that comes, as {@code [number place blocks]} for each piece of it. Owned by one thread. */
+    /** Decodes an incoming value into {@code [number place blocks]} for each piece. Owned by one thread. */
     static final class Reader implements ChunkConsumer {
         private final List<Value> runs = new ArrayList<>();
         private final byte[] block = new byte[BLOCK_BYTES];
@@ -97,7 +97,7 @@ record Piece(long number, int blocks) implements Bulk {
             }
         }
 
-        /** All that has come. */
+        /** Returns the pieces read so far. */
         Value value() {
             end();
             return Value.vector(runs);

@@ -12,11 +12,13 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Two of three clients publish numbers to one channel; the others listen. Each connection is a session of its own. */
+/**
+ * Two in three clients publish numbers to one channel, and the others subscribe. Each connection is a separate session.
+ */
 final class PubSubWorkload implements Workload {
     private static final String CHANNEL = "pubsub";
     private static final int LISTEN_MILLIS = 100;
-    /** A proxy goes by way of a group's leader, and leaders change. */
+    /** The session without an order guarantee. A proxy publishes through a group's leader, which can change. */
     private static final long NO_ORDER = 0;
 
     private final Map<Integer, Session> sessions = new ConcurrentHashMap<>();

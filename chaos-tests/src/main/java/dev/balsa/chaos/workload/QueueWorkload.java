@@ -7,7 +7,7 @@ import dev.balsa.chaos.history.Value;
 import java.util.List;
 import java.util.Random;
 
-/** LPUSH, RPOP and BRPOP on one list, each value once; at the end what is left is read. */
+/** LPUSH, RPOP and BRPOP on one list, each value once; the remaining elements are read at the end. */
 final class QueueWorkload implements Workload {
     private static final String WAIT_SECONDS = "0.5";
 

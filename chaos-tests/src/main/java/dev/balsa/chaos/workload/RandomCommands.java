@@ -11,22 +11,25 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Every command that works on data, from what COMMAND DOCS tells of its arguments, so that a new one takes part by
- * itself. Few keys for all types: most commands meet a value, and often one of another type. They change no other
- * workload's keys and ask nothing of an administrator. A function of the given chance.
+ * Generates every data command from its argument description in COMMAND DOCS, so new commands are covered
+ * automatically. All types share a few keys, so most commands find a value, often one of the wrong type. The commands
+ * touch no other workload's keys, and none is administrative. Deterministic for a given {@code Random}.
  */
 public final class RandomCommands {
-    /** Where the keys of a script and a transaction lie. */
+    /** The hash tag of the keys of scripts and transactions. */
     static final String TAG = "{any}";
 
     private static final int KEYS = 14;
     private static final int MANY = 200;
     private static final Set<String> GROUPS = Set.of(
             "bitmap", "generic", "geo", "hash", "hyperloglog", "list", "set", "sorted-set", "stream", "string");
-    /** They reach other servers, wait for them, or test the server's own code. */
+    /** Commands that contact or wait for other servers, or that are self-tests. */
     private static final Set<String> LEFT_OUT = Set.of(
             "migrate", "restore-asking", "waitaof", "pfdebug", "pfselftest", "help");
-    /** Of whose arguments COMMAND DOCS does not tell: {@code K} is a key, {@code N} a number, {@code M} a text. */
+    /**
+     * Templates for commands whose arguments COMMAND DOCS does not describe: {@code K} is a key, {@code N} a number and
+     * {@code M} a string.
+     */
     private static final List<String> OTHERS = List.of(
             "HEXPIRE K N FIELDS 1 M", "HPEXPIRE K N GT FIELDS 2 M M", "HEXPIREAT K N FIELDS 1 M",
             "HPEXPIREAT K 1 FIELDS 1 M",
@@ -45,7 +48,7 @@ public final class RandomCommands {
         this(random, Set.of());
     }
 
-    /** @param without names of commands that are not to be among them, in capitals */
+    /** @param without the upper-case names of commands to exclude */
     public RandomCommands(Random random, Set<String> without) {
         this.random = random;
         this.without = without;
@@ -61,7 +64,7 @@ public final class RandomCommands {
                 || LEFT_OUT.contains(spec.name().substring(spec.name().indexOf('|') + 1)));
     }
 
-    /** The next one, its name first; a subcommand is a word of its own. */
+    /** Returns the next command, name first. A subcommand is a separate word. */
     public List<String> next() {
         List<String> words = any();
         while (without.contains(words.getFirst())) {
@@ -138,7 +141,10 @@ public final class RandomCommands {
         }
     }
 
-    /** Sometimes of another group, where a command over several keys may be refused. */
+    /**
+     * Returns a key, occasionally one without the hash tag, which may make a multi-key command span groups and be
+     * rejected.
+     */
     private String key() {
         return (random.nextInt(12) == 0 ? "any:" : TAG) + random.nextInt(KEYS);
     }

@@ -6,9 +6,9 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * Random writes to values of every type, over few keys so that they meet; most values grow beyond the form that small
- * ones have, and shrink and go again. What a write does depends on everything that a log entry carries: its time
- * (deadlines, ids of streams), its seed (SPOP) and the order. A function of the given chance alone.
+ * Generates random writes to values of every type, on few keys so that the writes interact. Most values outgrow their
+ * compact encoding, shrink again and are deleted. The effects depend on everything that a log entry carries: its time
+ * (expiry times, stream IDs), its seed (SPOP) and its position. Deterministic for a given {@code Random}.
  */
 public final class RandomWrites {
     private static final int KEYS = 40;
@@ -34,7 +34,7 @@ public final class RandomWrites {
         };
     }
 
-    /** What scripts do depends on their limits, too, and on the order of everything they can go through. */
+    /** Returns a script command. Its effects also depend on the script limits and on iteration order. */
     private String[] script() {
         String set = "s:" + below(KEYS);
         String list = "l:" + below(KEYS);
@@ -130,7 +130,7 @@ public final class RandomWrites {
         };
     }
 
-    /** What goes for every type. */
+    /** Returns a command that applies to keys of any type. */
     private String[] whole() {
         String type = one("key", "l", "s", "z", "h", "x");
         String key = type + ":" + below(KEYS);
@@ -144,7 +144,7 @@ public final class RandomWrites {
         };
     }
 
-    /** {@code words}, then some parts; a part of two words has a space between them. */
+    /** Returns {@code words} followed by a random number of parts. A part of two words is split at the space. */
     private String[] many(Supplier<String> part, String... words) {
         List<String> command = new ArrayList<>(List.of(words));
         for (int i = random.nextInt(20) == 0 ? 300 : 1 + random.nextInt(6); i > 0; i--) {
@@ -153,7 +153,7 @@ public final class RandomWrites {
         return command.toArray(String[]::new);
     }
 
-    /** Without a space. */
+    /** Returns an element, which never contains a space. */
     private String element() {
         return switch (random.nextInt(8)) {
             case 0, 1 -> number(300);

@@ -23,7 +23,7 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public Operation next(Random random, int number) {
-        // Keys take turns, and are left for new ones so that no history of one grows too long to judge.
+        // Keys are regularly replaced with new ones, so that no key's history becomes too long to check.
         long key = count++ / (KEYS * OPERATIONS_A_KEY) * KEYS + random.nextInt(KEYS);
         String name = "register:" + key;
         if (readsOnly(number) || random.nextInt(3) == 0) {

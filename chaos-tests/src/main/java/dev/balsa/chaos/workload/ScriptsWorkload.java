@@ -4,7 +4,7 @@ import dev.balsa.chaos.workload.Marks.Mark;
 import java.util.List;
 import java.util.Random;
 
-/** Scripts that write first and then do their worst: what they wrote stays, and whatever follows ends. */
+/** Scripts that write a mark and then misbehave. The write must persist, and the script must terminate. */
 final class ScriptsWorkload extends MarkingWorkload {
     private static final int KEYS = 5;
 
@@ -12,7 +12,10 @@ final class ScriptsWorkload extends MarkingWorkload {
         super("{scripts}");
     }
 
-    /** A loop that raises errors ends within seconds then; by default it would run for longer than a client waits. */
+    /**
+     * Lowers the instruction limit, so that a loop that raises errors ends within seconds. With the default it would
+     * outlast the client's timeout.
+     */
     @Override
     public List<String> directives() {
         return List.of("script-instructions-max 20000000");

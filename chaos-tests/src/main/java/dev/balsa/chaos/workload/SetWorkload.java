@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 
 /** SADD of numbers, each once, and SMEMBERS of the newest set. */
 final class SetWorkload implements Workload {
-    /** What a long run reads must not grow with it. */
+    /** Bounds the size of a read, however long the run is. */
     private static final int MEMBERS_A_KEY = 500;
 
     private long value;

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** XADD, and XREADGROUP of new entries by some consumers of one group; at the end what is pending and what is left. */
+/**
+ * XADD, and XREADGROUP of new entries by some consumers of one group; the pending and the undelivered entries are read
+ * at the end.
+ */
 final class StreamWorkload implements Workload {
     private static final String KEY = "stream";
     private static final String EVERYTHING = "1000000";
@@ -47,7 +50,7 @@ final class StreamWorkload implements Workload {
         });
     }
 
-    /** {@code [[id [v x]] …]} as {@code [[id x] …]}. */
+    /** Converts {@code [[id [v x]] …]} to {@code [[id x] …]}. */
     private static Value entries(Value replies) {
         List<Value> entries = new ArrayList<>();
         for (Value entry : replies.asList()) {

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What clients do, and how to judge it. A new instance for each run; what it hands out are functions of the seed and of
- * the order of the calls, which are made under one lock.
+ * A generator of client operations and the checker of their history. Each run uses a new instance. The operations
+ * depend only on the seed and on the order of the calls, which are made under one lock.
  */
 public interface Workload {
     /**
-     * One thing that a client does.
+     * One client operation.
      *
-     * @param f its name in the history
-     * @param argument what it is given
-     * @param body does it and says what it returned
+     * @param f the name in the history
+     * @param argument the argument recorded in the history
+     * @param body executes the operation and returns its result
      */
     record Operation(String f, Value argument, Body body) {}
 
@@ -28,40 +28,43 @@ public interface Workload {
         Value run(Client client) throws IOException, Refused;
     }
 
-    /** What it needs in the configuration of the nodes. */
+    /** Returns the directives that the workload needs on the nodes. */
     default List<String> directives() {
         return List.of();
     }
 
-    /** What to do before the clients start; each may be tried again. */
+    /** Returns the setup operations, which run before the clients start and may be retried. */
     default List<Operation> first() {
         return List.of();
     }
 
-    /** The next operation of client {@code number}, from 0. */
+    /** Returns the next operation of a client. Clients are numbered from 0. */
     Operation next(Random random, int number);
 
-    /** Whether client {@code number} only reads, and so may ask followers. */
+    /** Returns whether the client only reads and may therefore use followers. */
     default boolean readsOnly(int number) {
         return false;
     }
 
-    /** How long a client waits for an answer before it gives up and nobody knows. */
+    /** Returns how long a client waits for a reply before it times out. */
     default int timeoutMillis() {
         return 5_000;
     }
 
-    /** How long after the last fault has healed its operations may fail. */
+    /** Returns how long operations may still fail after the last fault has healed. */
     default int recoveryMaxMillis() {
         return 10_000;
     }
 
-    /** How many operations a second a client does at most. */
+    /** Returns the maximum operations per second of each client. */
     default int rateMax() {
         return Integer.MAX_VALUE;
     }
 
-    /** What to do when everything has healed and the clients have stopped, each until it succeeds. */
+    /**
+     * Returns the final operations, which run after all faults have healed and the clients have stopped. Each is
+     * retried until it succeeds.
+     */
     default List<Operation> last() {
         return List.of();
     }

@@ -7,54 +7,55 @@ import java.util.function.Function;
 /** All workloads by name. Stateless. */
 public final class Workloads {
     private static final List<Row> ROWS = List.of(
-            new Row("register", "linearizable per key, reads of followers too", _ -> new RegisterWorkload()),
+            new Row("register", "linearizable per key, including follower reads", _ -> new RegisterWorkload()),
             new Row("counter", "each INCRBY counts once, linearizable per key", _ -> new CounterWorkload()),
             new Row("append", "strictly serializable transactions", _ -> new AppendWorkload("{append}:")),
             new Row("bank", "the total never changes", _ -> new BankWorkload("{bank}:")),
-            new Row("set", "what was added stays, and every read sees it", _ -> new SetWorkload()),
-            new Row("queue", "each element comes out once, in order, none is lost", _ -> new QueueWorkload()),
-            new Row("stream", "each entry is delivered as new once, none is lost, ids grow",
+            new Row("set", "added members persist, and every later read sees them", _ -> new SetWorkload()),
+            new Row("queue", "each element is dequeued once and in order; none is lost", _ -> new QueueWorkload()),
+            new Row("stream", "each entry is delivered as new once; none is lost; IDs increase",
                     _ -> new StreamWorkload()),
-            new Row("expiry", "never dead early, never alive late, once dead always dead",
+            new Row("expiry", "keys expire neither early nor late, and never reappear",
                     limits -> new ExpiryWorkload(limits.slackMillis())),
-            new Row("lock", "one holder at a time, tokens grow", limits -> new LockWorkload(limits.slackMillis())),
-            new Row("pubsub", "each message once at most, one publisher's in order, none lost while nothing breaks",
+            new Row("lock",
+                    "one holder at a time, fencing tokens increase", limits -> new LockWorkload(limits.slackMillis())),
+            new Row("pubsub", "at-most-once delivery, in order per publisher; no loss without faults",
                     _ -> new PubSubWorkload()),
-            new Row("multi", "a command over several groups is atomic and linearizable in each of them",
+            new Row("multi", "a cross-group command is atomic and linearizable within each group",
                     _ -> new MultiWorkload()),
-            new Row("append-groups", "strictly serializable transactions over several groups",
+            new Row("append-groups", "strictly serializable cross-group transactions",
                     _ -> new AppendWorkload("append:")),
             new Row("bank-groups", "the total over several groups never changes", _ -> new BankWorkload("bank:")),
-            new Row("pair-groups", "what MSET writes in several groups is read as a whole", _ -> new PairWorkload()),
-            new Row("queue-groups", "each element moves to another group and comes out once, in order",
+            new Row("pair-groups", "a cross-group MSET is atomic", _ -> new PairWorkload()),
+            new Row("queue-groups", "each element moves to another group and is dequeued once, in order",
                     _ -> new MovedQueueWorkload()),
-            new Row("commands", "every command is answered in time; what was acknowledged happened, once",
+            new Row("commands", "every command is answered in time; acknowledged writes are applied exactly once",
                     _ -> new CommandsWorkload()),
-            new Row("scripts", "every script ends and is answered; what it wrote before stays, once",
+            new Row("scripts", "every script terminates with a reply; its earlier writes are applied exactly once",
                     _ -> new ScriptsWorkload()),
-            new Row("large", "large values are whole, and linearizable per key",
+            new Row("large", "large values are never torn, and are linearizable per key",
                     limits -> new LargeWorkload(limits.mebibytesMax())));
 
     private Workloads() {}
 
     /**
-     * One of them.
+     * A named workload.
      *
-     * @param name as on the command line
-     * @param promise what one has to know to judge it, in a line
+     * @param name the name on the command line
+     * @param promise a one-line statement of the guarantee that it checks
      */
     public record Row(String name, String promise, Function<Limits, Workload> made) {
-        /** A fresh one. */
+        /** Creates a new instance of the workload. */
         public Workload make(Limits limits) {
             return made.apply(limits);
         }
     }
 
     /**
-     * What some go by.
+     * The parameters of some workloads.
      *
-     * @param slackMillis by how much clocks may be wrong
-     * @param mebibytesMax how large a large value is at most
+     * @param slackMillis the tolerated clock error
+     * @param mebibytesMax the maximum size of a large value
      */
     public record Limits(long slackMillis, int mebibytesMax) {}
 
@@ -62,12 +63,12 @@ public final class Workloads {
         return ROWS.stream().map(Row::name).toList();
     }
 
-    /** @throws IllegalArgumentException if there is none of that name */
+    /** @throws IllegalArgumentException if the name is unknown */
     public static Row named(String name) {
         return ROWS.stream()
                 .filter(row -> row.name().equals(name.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "no workload '" + name + "'; there are " + String.join(", ", names())));
+                        "unknown workload '" + name + "'; expected one of " + String.join(", ", names())));
     }
 }

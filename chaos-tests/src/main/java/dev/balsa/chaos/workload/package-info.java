@@ -1,4 +1,4 @@
-/** Load that remembers what it was told. */
+/** Workloads, which generate client operations and provide the checkers for their histories. */
 @NullMarked
 package dev.balsa.chaos.workload;
 
