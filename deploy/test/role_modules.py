@@ -82,7 +82,7 @@ class RoleModules(unittest.TestCase):
 
     def test_what_is_wrong_is_refused_before_a_node_stops(self) -> None:
         for wrong in ("maxmemory lots\ndatabases 20", "databases 20\nmaxmemroy 1gb"):
-            with self.assertRaisesRegex(Refused, "the node refuses this"):
+            with self.assertRaisesRegex(Refused, "the node rejected the change"):
                 self.change("", wrong)
 
     def test_a_new_version_may_know_more(self) -> None:
@@ -92,11 +92,11 @@ class RoleModules(unittest.TestCase):
         new = 'requirepass "n\\"w"'
         self.assertEqual((False, {"requirepass": 'n"w'}), self.change("", new))
         self.assertEqual((False, {}), self.change("", new, password='n"w'))
-        with self.assertRaisesRegex(Refused, "in a run of its own"):
+        with self.assertRaisesRegex(Refused, "in a separate run"):
             self.change("", new + "\ndatabases 20")
-        with self.assertRaisesRegex(Refused, "in a run of its own"):
+        with self.assertRaisesRegex(Refused, "in a separate run"):
             self.change("", new, restart=True)
-        with self.assertRaisesRegex(Refused, "must be the one in force"):
+        with self.assertRaisesRegex(Refused, "must be the current password"):
             self.change("", "maxmemory 1gb", password="by ACL SETUSER")
 
     def test_no_secret_is_shown(self) -> None:

@@ -134,7 +134,7 @@ test('everything can be done by keyboard, and nothing is changed by a slip', asy
   await line.pressSequentially('set user:1 x');
   await page.getByText('KEEPTTL').waitFor();
   await line.press('Enter');
-  await page.getByText('This may change something').waitFor();
+  await page.getByText('This command may modify data').waitFor();
   assert.equal(String(await store.call('EXISTS', 'user:1')), '1');
   await line.pressSequentially('hgeta');
   await line.press('Tab');
@@ -158,17 +158,17 @@ test('a backup is written when somebody wants one', async () => {
   await page.getByRole('switch').check();
   const before = await written.count();
   await page.getByRole('button', { name: 'Back up now' }).click();
-  await page.getByRole('button', { name: 'surely' }).click();
+  await page.getByRole('button', { name: 'Confirm' }).click();
   await written.nth(before).waitFor();
   await done();
 });
 
 test('a leader goes while one looks', async () => {
   const { page, done } = await open();
-  await page.getByText('All is well').waitFor();
+  await page.getByText('The cluster is healthy').waitFor();
   const end = await store.haltLeader();
-  await page.locator('.problem', { hasText: /does not answer|no leader/ }).first().waitFor();
+  await page.locator('.problem', { hasText: /is unreachable|no reachable leader/ }).first().waitFor();
   end();
-  await page.getByText('All is well').waitFor({ timeout: 60_000 });
+  await page.getByText('The cluster is healthy').waitFor({ timeout: 60_000 });
   await done();
 });

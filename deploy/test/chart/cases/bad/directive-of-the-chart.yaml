@@ -1,3 +1,3 @@
-# config.port is set by service.port: take it out of config
+# config.port is set by service.port: remove it from config
 
 config: {port: 7000}

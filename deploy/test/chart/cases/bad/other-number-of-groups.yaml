@@ -1,3 +1,3 @@
-# this cluster was founded with 1 groups and keeps them, not 3 groups
+# this cluster was created with 1 groups, and the chart cannot change that to 3 groups
 # upgrade
 groups: 3

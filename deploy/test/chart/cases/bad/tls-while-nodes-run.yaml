@@ -1,3 +1,3 @@
-# tls.enabled cannot change node by node
+# tls.enabled cannot be changed by a rolling update
 # upgrade
 tls: {enabled: true}
