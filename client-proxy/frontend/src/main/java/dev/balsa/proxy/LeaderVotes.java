@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What several nodes say about who leads: their replies to {@code CLUSTER SLOTS}. A node that says of itself that it
- * leads counts twice, so that of two old stories and one new one the leader's own wins. Thread-safe by its lock.
+ * Determines group leaders from the {@code CLUSTER SLOTS} replies of several nodes. A node that names itself as leader
+ * counts twice, so that the leader's own reply is not outvoted by two stale replies. Thread-safe (synchronized).
  */
 final class LeaderVotes {
-    /** A node's word: the leader of a range. */
+    /** The leader of a slot range, as reported by one node. */
     private record Vote(int first, int last, String leader, int weight) {}
 
     private final List<Vote> votes = new ArrayList<>();
     private int voters;
 
-    /** Nodes that have answered. */
+    /** The number of nodes that have replied. */
     synchronized int voters() {
         return voters;
     }
 
-    /** Takes a node's reply; what is no such reply is passed over. */
+    /** Adds a node's reply. Malformed replies are ignored. */
     synchronized void add(String node, byte[] bytes) {
         try {
             if (RespReply.parse(bytes) instanceof RespReply.Array ranges) {
@@ -32,7 +32,7 @@ final class LeaderVotes {
                 }
             }
         } catch (IllegalArgumentException _) {
-            // Not a node of this version; the others will tell.
+            // The node runs an incompatible release; rely on the other replies.
         }
     }
 
@@ -55,7 +55,7 @@ final class LeaderVotes {
                 address, address.equals(node) ? 2 : 1));
     }
 
-    /** Who leads the slot, as most say; empty if nobody says anything. */
+    /** Returns the slot's leader with the most votes, or an empty string if there are no votes. */
     synchronized String leaderOf(int slot) {
         Map<String, Integer> weights = new HashMap<>();
         String best = "";

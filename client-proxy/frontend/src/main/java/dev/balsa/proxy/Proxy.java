@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A frontend for plain clients that owns no data: every command goes to the node that leads its slot. Thread-safe. */
+/**
+ * A frontend for non-cluster clients that holds no data: every command is forwarded to the leader of its slot.
+ * Thread-safe.
+ */
 public final class Proxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Proxy.class);
     private static final int RETRY_MILLIS = 200;
@@ -56,11 +59,11 @@ public final class Proxy implements AutoCloseable {
     }
 
     /**
-     * Learns the cluster and listens. Blocks until both are done; not to be called on an event loop.
+     * Discovers the cluster and starts listening. Blocks until both are done; must not be called on an event loop.
      *
-     * @param loops for clients and nodes; closed by the caller
-     * @param shutdown called when a client says SHUTDOWN, on an event loop
-     * @throws IOException if no node answers in time, or an address cannot be bound
+     * @param loops event loops for client connections and node links; closed by the caller
+     * @param shutdown called on an event loop when a client sends SHUTDOWN
+     * @throws IOException if no node replies in time, or an address cannot be bound
      * @throws ConfigFile.ConfigException if a certificate cannot be used
      */
     public static Proxy start(ProxyConfig config, EventLoopGroup loops, Runnable shutdown) throws IOException {
@@ -119,21 +122,21 @@ public final class Proxy implements AutoCloseable {
         return insist(seconds, () -> {
             topology.refresh().get(seconds, TimeUnit.SECONDS);
             if (topology.slots().count() == 0) {
-                throw new IllegalArgumentException("none of " + config.seeds() + " answers BALSA MAP");
+                throw new IllegalArgumentException("none of " + config.seeds() + " replied to BALSA MAP");
             }
             return SpecReply.read(topology.askAny(Args.of("COMMAND")).get(seconds, TimeUnit.SECONDS));
         });
     }
 
-    /** A question to the cluster. */
+    /** A query to the cluster. */
     private interface Question<T> {
         T ask() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
-    /** Asks again until there is an answer: nodes may be starting, too. */
+    /** Retries until the query succeeds or times out, because the nodes may still be starting. */
     private static <T> T insist(int seconds, Question<T> question) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        String problem = "nothing was tried";
+        String problem = "no attempt was made";
         while (System.nanoTime() - deadline < 0) {
             try {
                 return question.ask();
@@ -141,7 +144,7 @@ public final class Proxy implements AutoCloseable {
                 problem = String.valueOf(e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while the cluster was being asked", e);
+                throw new IOException("interrupted while waiting for the cluster", e);
             }
             pause();
         }
@@ -153,7 +156,7 @@ public final class Proxy implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the cluster was being asked", e);
+            throw new IOException("interrupted while waiting for the cluster", e);
         }
     }
 
@@ -163,14 +166,14 @@ public final class Proxy implements AutoCloseable {
                 try {
                     frontend.updateCommands(SpecReply.read(bytes));
                 } catch (IllegalArgumentException e) {
-                    log.warn("a node's command table cannot be read: {}", e.getMessage());
+                    log.warn("cannot parse the command table received from a node: {}", e.getMessage());
                 }
             }
             return bytes;
         });
     }
 
-    /** No client is served by rules that a node could have replaced. */
+    /** Waits for the cluster's ACL users, so that no client is served under outdated rules. */
     private void awaitUsers(int seconds) throws IOException {
         try {
             var _ = insist(seconds, () -> refreshUsers().thenApply(nothing -> true).get(seconds, TimeUnit.SECONDS));
@@ -186,12 +189,12 @@ public final class Proxy implements AutoCloseable {
             try {
                 frontend.takeUsers(RespReply.parse(bytes));
             } catch (IllegalArgumentException e) {
-                log.warn("a node's users cannot be read: {}", e.getMessage());
+                log.warn("cannot parse the ACL users received from a node: {}", e.getMessage());
             }
         });
     }
 
-    /** Where it listens, of the first address. */
+    /** The listening port of the first bind address. */
     public int port() {
         return listeners.port();
     }
@@ -200,7 +203,7 @@ public final class Proxy implements AutoCloseable {
         return frontend;
     }
 
-    /** Listens no more and closes all connections. */
+    /** Stops listening and closes all connections. */
     @Override
     public void close() {
         if (http != null) {

@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Commands of a proxy that are about no key: passed on to a node that can be reached, or to all nodes where all are
- * meant. Thread-safe: what it keeps of a request belongs to the request's loop.
+ * Handles a proxy's keyless commands: forwards each to one reachable node, or to all nodes if it applies to all.
+ * Thread-safe: per-request state is confined to the request's event loop.
  */
 final class ProxyAdmin implements Backend {
     private static final byte[] CLUSTER_DOWN =
@@ -40,10 +40,10 @@ final class ProxyAdmin implements Backend {
     private volatile int preferred;
 
     /**
-     * @param own what CONFIG is about that is not the nodes'
+     * @param own the settings that CONFIG handles in the proxy instead of the nodes
      * @param shutdown stops this process; called on an event loop
-     * @param resetStats forgets what was counted here
-     * @param commands those that there are now
+     * @param resetStats resets the proxy's statistics
+     * @param commands supplies the current command table
      */
     ProxyAdmin(Topology topology, ProxySettings own, Runnable shutdown, Runnable resetStats,
             Supplier<CommandIndex> commands) {
@@ -69,7 +69,7 @@ final class ProxyAdmin implements Backend {
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));
             case "bgsave", "save", "bgrewriteaof", "slowlog|reset" -> answer(request, all(request, kept));
             case "slowlog|get", "slowlog|len" -> answer(request, slowLogs(request, kept));
-            // Clients do not write to who calls itself a replica.
+            // Clients do not write to a server that reports itself as a replica.
             case "role", "info" -> answer(request, ofLeader(request, kept));
             case "config|resetstat" -> {
                 resetStats.run();
@@ -138,21 +138,21 @@ final class ProxyAdmin implements Backend {
         });
     }
 
-    /** The reply of a node that can be reached. */
+    /** Returns the reply of any reachable node. */
     private CompletableFuture<byte[]> one(Request request, Args args) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         toOne(request, args, topology.addresses(), 0, reply);
         return reply;
     }
 
-    /** The reply of who leads the first slot, else of any node. */
+    /** Returns the reply of the leader of slot 0, falling back to any node. */
     private CompletableFuture<byte[]> ofLeader(Request request, Args args) {
         String leader = topology.leaderAddress(topology.slots().groupOf(0));
         return leader.isEmpty() ? one(request, args)
                 : command(request, leader, args).exceptionallyCompose(_ -> one(request, args));
     }
 
-    /** Commands run where their groups are led, so each node that answers has its part. */
+    /** Merges the slow logs of all reachable nodes, because commands execute on the leaders of their groups. */
     private CompletableFuture<byte[]> slowLogs(Request request, Args args) {
         List<CompletableFuture<byte[]>> answers = topology.addresses().stream()
                 .map(node -> command(request, node, args).exceptionally(_ -> errorReply(DOWN))).toList();
@@ -182,7 +182,7 @@ final class ProxyAdmin implements Backend {
         return topology.upstreams().command(request.loop(), node, args, request.protocol());
     }
 
-    /** The reply of the first node, or the first error. */
+    /** Sends the command to all nodes. Returns the first error, or else the first node's reply. */
     private CompletableFuture<byte[]> all(Request request, Args args) {
         List<String> nodes = topology.addresses();
         List<CompletableFuture<byte[]>> answers = nodes.stream().map(node -> command(request, node, args)).toList();
@@ -190,7 +190,8 @@ final class ProxyAdmin implements Backend {
             byte[] first = {};
             for (int i = 0; i < answers.size(); i++) {
                 if (answers.get(i).isCompletedExceptionally()) {
-                    return errorReply("ERR node " + nodes.get(i) + " did not answer; others may have done it");
+                    return errorReply(
+                            "ERR node " + nodes.get(i) + " did not answer; other nodes may have executed the command");
                 }
                 byte[] bytes = answers.get(i).join();
                 if (bytes[0] == '-') {

@@ -24,18 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a proxy is configured to. Immutable but for the frontend's settings.
+ * A proxy's configuration. Immutable except for the frontend's settings.
  *
- * @param seeds cluster addresses {@code host:port} of nodes to ask first; at least one
+ * @param seeds cluster addresses ({@code host:port}) of the nodes to contact first; at least one
  * @param bind addresses to listen on
- * @param port 0 = any free one, -1 = none
- * @param loopThreads event loops ({@code io-threads})
- * @param transport how they ask the system about sockets ({@code io-transport})
- * @param masterauth password of the nodes; empty: none is needed
- * @param startTimeoutSeconds how long the first contact with the cluster may take
+ * @param port 0 = any free port, -1 = none
+ * @param loopThreads number of event loops ({@code io-threads})
+ * @param transport the socket transport of the event loops ({@code io-transport})
+ * @param masterauth password of the nodes; empty if none is required
+ * @param startTimeoutSeconds timeout for the first contact with the cluster
  * @param own the value of every directive of {@link #OWN}
- * @param file that was read, absolute; null: none. CONFIG REWRITE writes it
- * @param frontend what clients meet
+ * @param file absolute path of the configuration file, which CONFIG REWRITE writes; null if there is none
+ * @param frontend the client-facing settings
  */
 public record ProxyConfig(
         List<String> seeds,
@@ -52,17 +52,17 @@ public record ProxyConfig(
     private static final int PORT_MAX = 65_535;
     private static final int START_SECONDS = 60;
 
-    /** What a proxy has settings of its own for, which CONFIG is about there: TLS, and connections of clients. */
+    /** The directives that CONFIG handles in the proxy itself: TLS and client connections. */
     static final DirectiveTable OWN = new DirectiveTable(
             Stream.concat(ConnectionDirectives.ALL.stream(), TlsDirectives.ALL.stream()).toList(), Map.of());
 
-    /** Without passwords: records end up in logs. */
+    /** Omits passwords, because records may be logged. */
     @Override
     public String toString() {
         return "ProxyConfig[seeds=" + seeds + ", bind=" + bind + ", port=" + port + ", file=" + file + "]";
     }
 
-    /** Every directive of {@link #OWN} as the lines have it; those of other directives are passed over. */
+    /** Returns the value of every directive of {@link #OWN}. Other directives are ignored. */
     static Map<String, String> own(List<Directive> directives) {
         List<String> bind = List.of();
         for (Directive line : directives) {
@@ -81,7 +81,7 @@ public record ProxyConfig(
         return Map.copyOf(values);
     }
 
-    /** @param bind empty: it is not said */
+    /** @param bind empty if not configured */
     private static String initial(String name, List<String> bind) {
         var row = OWN.find(name);
         String initial = row == null ? "" : row.initial();
@@ -95,9 +95,9 @@ public record ProxyConfig(
     }
 
     /**
-     * Reads a file, and arguments such as {@code --port 6380} that win over it.
+     * Reads a configuration file and arguments such as {@code --port 6380}, which override it.
      *
-     * @throws ConfigException with the place of what is wrong
+     * @throws ConfigException with the location of the error
      */
     public static ProxyConfig read(List<String> arguments) {
         List<Directive> directives = new ArrayList<>();
@@ -109,15 +109,15 @@ public record ProxyConfig(
         return parse(directives, file ? Path.of(arguments.getFirst()).toAbsolutePath().normalize() : null);
     }
 
-    /** Takes directives in their order; the last one of a name counts. */
+    /** Parses directives in order; the last occurrence of a name wins. */
     public static ProxyConfig parse(List<Directive> directives) {
         return parse(directives, null);
     }
 
     /**
-     * As {@link #parse(List)}.
+     * Like {@link #parse(List)}.
      *
-     * @param file that they were read from, for CONFIG REWRITE; null: none
+     * @param file the file they were read from, for CONFIG REWRITE; null if there is none
      */
     public static ProxyConfig parse(List<Directive> directives, @Nullable Path file) {
         List<String> seeds = List.of();
@@ -145,7 +145,7 @@ public record ProxyConfig(
             }
         }
         if (seeds.isEmpty()) {
-            throw new ConfigException("seeds is missing: which nodes is the proxy to ask, e.g. seeds 10.0.0.1:7379?");
+            throw new ConfigException("seeds is missing: list the nodes to contact, e.g. seeds 10.0.0.1:7379");
         }
         Map<String, String> own = own(directives);
         String ignored = Ignored.sentence(OWN, directives.stream().map(Directive::name).toList(),
@@ -158,12 +158,12 @@ public record ProxyConfig(
                 file, frontend);
     }
 
-    /** The values in force from now on of what CONFIG SET changes here and not in the nodes. */
+    /** Creates the runtime settings that CONFIG SET changes in the proxy instead of the nodes. */
     Settings settings() {
         return new Settings(OWN, name -> own.getOrDefault(name, initial(name, bind)), own.keySet());
     }
 
-    /** Whether nodes are spoken to by TLS, if only where they can. */
+    /** True if links to nodes use TLS, even if only with nodes that support it. */
     boolean tlsLinks() {
         return !own.getOrDefault("tls-cluster", "no").equals("no");
     }
@@ -230,14 +230,14 @@ public record ProxyConfig(
                 frontend.outputLimit(hard, soft, seconds);
             }
         } catch (NumberFormatException _) {
-            throw d.error("'" + d.name() + "' has a value that is no number: " + String.join(" ", v));
+            throw d.error("'" + d.name() + "' has a value that is not a number: " + String.join(" ", v));
         }
     }
 
     private static List<String> addresses(Directive d) {
         for (String address : d.values()) {
             if (!address.matches(".+:[1-9][0-9]{0,4}")) {
-                throw d.error("'" + address + "' is no address such as 10.0.0.1:7379");
+                throw d.error("'" + address + "' is not an address such as 10.0.0.1:7379");
             }
         }
         return d.values();

@@ -31,10 +31,10 @@ public final class ProxyMain {
     }
 
     /**
-     * Runs a proxy until a client says SHUTDOWN or the process is told to end.
+     * Runs a proxy until a client sends SHUTDOWN or the process receives a termination signal.
      *
      * @return the exit status
-     * @throws IOException if it cannot start; the message says why
+     * @throws IOException if the proxy cannot start; the message gives the cause
      */
     public static int run(ProxyConfig config) throws IOException {
         CountDownLatch stop = new CountDownLatch(1);

@@ -13,18 +13,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a proxy says to Prometheus and to probes of itself; of its clients the frontend tells. Thread-safe. */
+/** The proxy's own Prometheus metrics and readiness check. The frontend reports the client metrics. Thread-safe. */
 final class ProxyMetrics implements MetricsSource {
     private static final int ANSWER_MILLIS = 1_000;
 
     private static final List<Metric<Topology>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
-            Metric.gauge("redis_uptime_in_seconds", "Time since the start.",
+            Metric.gauge("redis_uptime_in_seconds", "Time since the process started, in seconds.",
                     _ -> ManagementFactory.getRuntimeMXBean().getUptime() / 1000),
-            Metric.gauges("balsa_memory_bytes", "Memory by what it is for.",
+            Metric.gauges("balsa_memory_bytes", "Memory usage by kind, in bytes.",
                     (_, text) -> text.sample(Jvm.now().heapUsedBytes(), "kind", "heap")),
             Jvm.HEAP_MAX.from(_ -> Jvm.now()),
-            Metric.gauges("balsa_group_has_leader", "Whether a leader is known here.", ProxyMetrics::leaders));
+            Metric.gauges("balsa_group_has_leader",
+                    "1 if this process knows the group's leader, otherwise 0.", ProxyMetrics::leaders));
 
     private final Topology topology;
 
@@ -38,11 +39,11 @@ final class ProxyMetrics implements MetricsSource {
         for (ClusterMap.Group group : topology.map().groups()) {
             String leader = topology.leaderAddress(group.id());
             if (leader.isEmpty()) {
-                return "group " + group.id() + " has no leader that this proxy knows of";
+                return "group " + group.id() + " has no leader known to this proxy";
             }
-            // Who led last is remembered until a client's request fails there, and there may be no clients.
+            // The last known leader is kept until a client request to it fails, and there may be no clients.
             if (!answers.computeIfAbsent(leader, this::answers)) {
-                return "group " + group.id() + " is led at " + leader + ", which does not answer";
+                return "the leader of group " + group.id() + " at " + leader + " does not answer";
             }
         }
         return null;

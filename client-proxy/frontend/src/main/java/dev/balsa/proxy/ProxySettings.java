@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CONFIG at a proxy. What is its own, see {@link ProxyConfig#OWN}, is answered and changed here as a node does it; all
- * other settings are those of the nodes. Files are read and ports opened on threads that may wait. Thread-safe.
+ * CONFIG on a proxy. The settings in {@link ProxyConfig#OWN} are read and changed locally, as on a node; all others are
+ * forwarded to the nodes. Files are read and ports are opened on threads that may block. Thread-safe.
  */
 final class ProxySettings {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -34,7 +34,7 @@ final class ProxySettings {
     private final Settings own;
     private final @Nullable Path file;
 
-    /** @param file what CONFIG REWRITE writes; null: there is none */
+    /** @param file the file that CONFIG REWRITE writes; null if there is none */
     ProxySettings(Settings own, @Nullable Path file) {
         this.own = own;
         this.file = file;
@@ -43,7 +43,7 @@ final class ProxySettings {
     /**
      * CONFIG GET.
      *
-     * @param node the answer of any node; not asked if all that is wanted is known here
+     * @param node queries any node; not called if all requested settings are local
      */
     CompletableFuture<byte[]> get(Request request, Args args, Function<Args, CompletableFuture<byte[]>> node) {
         List<String> patterns = IntStream.range(2, args.count()).mapToObj(args::text).toList();
@@ -63,7 +63,7 @@ final class ProxySettings {
         return own.table().find(name.toLowerCase(Locale.ROOT)) != null;
     }
 
-    /** @param theirs names and values in turn, of a node: ours take the place of those of the same name */
+    /** @param theirs a node's alternating names and values; local settings override those of the same name */
     private static byte[] shown(List<RespReply> theirs, Map<String, String> ours, int protocol) {
         Map<String, RespReply> all = new LinkedHashMap<>();
         for (int i = 0; i + 1 < theirs.size(); i += 2) {
@@ -82,9 +82,9 @@ final class ProxySettings {
     }
 
     /**
-     * CONFIG SET: all, or nothing of it. What is ours is tried first, and put back if the nodes refuse the rest.
+     * CONFIG SET, all or nothing. Local settings are applied first and rolled back if the nodes reject the rest.
      *
-     * @param nodes asks all of them
+     * @param nodes sends a command to all nodes
      */
     CompletableFuture<byte[]> set(Args args, Function<Args, CompletableFuture<byte[]>> nodes) {
         List<Change> changes = new ArrayList<>();
@@ -115,7 +115,7 @@ final class ProxySettings {
         });
     }
 
-    /** CONFIG REWRITE, of the proxy's file and then of the nodes'. */
+    /** CONFIG REWRITE: rewrites the proxy's file, then those of the nodes. */
     CompletableFuture<byte[]> rewrite(Supplier<CompletableFuture<byte[]>> nodes) {
         return waiting(() -> {
             if (file != null) {

@@ -31,15 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a proxy knows of the cluster: the map, by asking nodes {@code BALSA MAP}, and the groups' leaders, by MOVED
- * and {@code CLUSTER SLOTS}.
+ * A proxy's view of the cluster: the cluster map, fetched with {@code BALSA MAP}, and the group leaders, learned from
+ * MOVED and {@code CLUSTER SLOTS}.
  *
- * <p>Thread-safe: what is known is replaced as a whole; asking happens on one loop.
+ * <p>Thread-safe: the view is replaced as a whole, and all queries run on one event loop.
  */
 final class Topology implements ClusterView, LeaderSource {
     private static final Logger log = LoggerFactory.getLogger(Topology.class);
     private static final int REFRESH_MILLIS = 1_000;
-    /** While a leader is wanted, so often is asked. */
+    /** The polling interval while a leader is unknown. */
     private static final int HURRY_MILLIS = 25;
     private static final int PLACING_MILLIS = 2;
     private static final int ASK_TIMEOUT_MILLIS = 1_000;
@@ -54,14 +54,14 @@ final class Topology implements ClusterView, LeaderSource {
     private volatile boolean stopped;
     private volatile Known known = new Known(ClusterMap.EMPTY);
 
-    /** A map and who leads its groups; leaders and slots change, the rest does not. */
+    /** A cluster map and the leaders of its groups. Only the leaders and the slots are mutable. */
     private final class Known {
         final ClusterMap map;
-        /** Ahead of the map while slots move. */
+        /** Newer than the map during a slot migration. */
         volatile SlotMap slots;
         ClusterMap placed;
         final AtomicReferenceArray<String> leaders;
-        /** Who the log says leads, which does not repeat itself while nodes name one that is down. */
+        /** The leaders last logged. Avoids repeated log lines while nodes report a leader that is down. */
         final AtomicReferenceArray<String> logged;
         final @Nullable Backend[] backends;
 
@@ -106,14 +106,14 @@ final class Topology implements ClusterView, LeaderSource {
         return loop;
     }
 
-    /** Keeps itself fresh from now on. */
+    /** Starts the periodic refresh. */
     void start() {
         refreshing = loop.scheduleWithFixedDelay(BackgroundFailures.guarded("topology refresh", () -> {
             var _ = refresh();
         }), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Asks no more and closes the links. */
+    /** Stops refreshing and closes the links. */
     void stop() {
         Future<?> started = refreshing;
         if (started != null) {
@@ -123,7 +123,7 @@ final class Topology implements ClusterView, LeaderSource {
         upstreams.close();
     }
 
-    /** Cluster addresses of the nodes, before the map is known those of the seeds. */
+    /** The cluster addresses of the nodes, or the seeds until the map is known. */
     List<String> addresses() {
         Set<String> all = new LinkedHashSet<>();
         for (ClusterMap.Node node : known.map.nodes()) {
@@ -132,7 +132,7 @@ final class Topology implements ClusterView, LeaderSource {
         return all.isEmpty() ? seeds : List.copyOf(all);
     }
 
-    /** Asks one node after another until one answers without an error. */
+    /** Tries the nodes in turn until one replies without an error. */
     CompletableFuture<byte[]> askAny(Args args) {
         List<String> nodes = new ArrayList<>(addresses());
         for (String seed : seeds) {
@@ -145,11 +145,11 @@ final class Topology implements ClusterView, LeaderSource {
 
     private CompletableFuture<byte[]> askFrom(List<String> nodes, int i, Args args) {
         if (i == nodes.size()) {
-            return CompletableFuture.failedFuture(new IOException("none of " + nodes + " answers " + args));
+            return CompletableFuture.failedFuture(new IOException("none of " + nodes + " replied to " + args));
         }
         return ask(nodes.get(i), args)
                 .thenCompose(bytes -> bytes[0] == '-'
-                        ? CompletableFuture.<byte[]>failedFuture(new IOException(nodes.get(i) + " refuses " + args))
+                        ? CompletableFuture.<byte[]>failedFuture(new IOException(nodes.get(i) + " rejected " + args))
                         : CompletableFuture.completedFuture(bytes))
                 .exceptionallyCompose(_ -> askFrom(nodes, i + 1, args));
     }
@@ -158,13 +158,13 @@ final class Topology implements ClusterView, LeaderSource {
         return upstreams.ask(loop, address, args).orTimeout(ASK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    // -- staying fresh ------------------------------------------------------------------------------------------
+    // -- refresh ------------------------------------------------------------------------------------------------
 
-    /** Fetches the map, then the leaders. Completes in any case; the map may still be unknown then. */
+    /** Fetches the map, then the leaders. Always completes, even if the map is still unknown. */
     CompletableFuture<Void> refresh() {
         return askAny(InternalCommand.MAP.args()).handle((bytes, failure) -> {
             if (failure != null) {
-                log.debug("no map: {}", failure.getMessage());
+                log.debug("cannot fetch the cluster map: {}", failure.getMessage());
             } else {
                 take(bytes);
             }
@@ -189,13 +189,13 @@ final class Topology implements ClusterView, LeaderSource {
                 }
             }
         } catch (IllegalArgumentException e) {
-            log.warn("a node's cluster map cannot be read: {}", e.getMessage());
+            log.warn("cannot parse the cluster map received from a node: {}", e.getMessage());
         }
     }
 
     /**
-     * Completes when a majority of the nodes has answered, or none is left to: a node that hangs must not hold up the
-     * others' news.
+     * Completes when a majority of the nodes has replied or all requests have finished, so that a hung node does not
+     * delay the update.
      */
     private CompletableFuture<Void> refreshLeaders() {
         List<String> all = addresses();
@@ -227,7 +227,7 @@ final class Topology implements ClusterView, LeaderSource {
                     lead(now, group.id(), leader);
                 }
             } else if (now.leaders.get(group.id()).isEmpty() && !group.members().isEmpty()) {
-                // CLUSTER SLOTS does not name it before its first slots are in the map; any member says who leads.
+                // CLUSTER SLOTS omits a group that has no slots in the map yet; any member redirects to the leader.
                 List<String> members = group.members();
                 ClusterMap.Node any = now.map.node(members.get(ThreadLocalRandom.current().nextInt(members.size())));
                 now.leaders.set(group.id(), any == null ? "" : any.clusterAddress());
@@ -238,7 +238,7 @@ final class Topology implements ClusterView, LeaderSource {
     private static void lead(Known now, int group, String address) {
         now.leaders.set(group, address);
         if (!address.equals(now.logged.getAndSet(group, address))) {
-            log.info("group {} is led at {}", group, address);
+            log.info("group {}: leader is {}", group, address);
         }
     }
 
@@ -251,7 +251,7 @@ final class Topology implements ClusterView, LeaderSource {
         }
     }
 
-    /** Takes where a node says that the slots are; one of an older version answers with an error. */
+    /** Adopts the slot ownership that a node reports. A node of an older release replies with an error. */
     private synchronized CompletableFuture<Void> place(byte[] reply) {
         Known now = known;
         if (RespReply.parse(reply) instanceof RespReply.Bulk bulk) {
@@ -282,7 +282,7 @@ final class Topology implements ClusterView, LeaderSource {
             if (!address.isEmpty()) {
                 String leader = now.leaders.get(group);
                 if (leader.equals(address)) {
-                    // What somebody else has found out in the meantime stays.
+                    // Do not overwrite a leader that another thread has learned in the meantime.
                     now.leaders.compareAndSet(group, leader, "");
                 }
             }

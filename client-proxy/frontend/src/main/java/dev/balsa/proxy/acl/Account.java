@@ -3,8 +3,8 @@ package dev.balsa.proxy.acl;
 import dev.balsa.proto.acl.User;
 
 /**
- * A user's place in the list of users: what connections hold on to, while the user's rules change under them.
- * Thread-safe: the rules are replaced as a whole.
+ * A stable handle for a user, which connections keep while the user's rules change. Thread-safe: the rules are replaced
+ * as a whole.
  */
 public final class Account {
     private final String name;
@@ -29,7 +29,7 @@ public final class Account {
         user = now;
     }
 
-    /** Whether there is no such user any more; its connections are being closed. */
+    /** True if the user was deleted; its connections are being closed. */
     public boolean isDeleted() {
         return deleted;
     }

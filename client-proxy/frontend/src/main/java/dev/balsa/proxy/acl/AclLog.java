@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** What was denied lately in this process (ACL LOG). Thread-safe by its lock. */
+/** Recent ACL denials in this process (ACL LOG). Thread-safe (synchronized). */
 public final class AclLog {
-    /** As in Redis: so far back is looked for an entry that says the same. */
+    /** The number of recent entries that are searched for a duplicate, as in Redis. */
     private static final int COMPARED_MAX = 10;
     private static final long SAME_MILLIS = 60_000;
 
@@ -21,8 +21,8 @@ public final class AclLog {
      *
      * @param context {@code toplevel}, {@code multi} or {@code lua}
      * @param object the command, key or channel
-     * @param client as CLIENT INFO shows it, of the last one
-     * @param createdMillis since 1970, as is {@code updatedMillis}
+     * @param client the CLIENT INFO line of the most recent denial
+     * @param createdMillis Unix time, like {@code updatedMillis}
      */
     public record Entry(long count, Reason reason, String context, String object, String user, String client, long id,
             long createdMillis, long updatedMillis) {
@@ -67,7 +67,7 @@ public final class AclLog {
         entries.clear();
     }
 
-    /** The newest first. */
+    /** Returns up to {@code count} entries, newest first. */
     public synchronized List<Entry> newest(long count) {
         List<Entry> all = new ArrayList<>(entries);
         return all.subList(0, (int) Math.min(Math.max(0, count), all.size()));

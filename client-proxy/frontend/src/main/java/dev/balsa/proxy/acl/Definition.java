@@ -9,17 +9,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All users of a cluster at one moment. Immutable.
+ * A snapshot of all ACL users of a cluster. Immutable.
  *
- * @param version counts the changes; 0: none was made yet, and every process has what its own configuration says
- * @param rules by name; as {@link User#rules} writes them
+ * @param version the number of changes; at 0, every process uses the users of its own configuration
+ * @param rules by user name, in the format of {@link User#rules}
  */
 public record Definition(long version, SortedMap<String, String> rules) {
     public Definition {
         rules = Collections.unmodifiableSortedMap(new TreeMap<>(rules));
     }
 
-    /** What BALSA USERS and GETUSERS reply: a version, then names and rules. */
+    /** Parses the reply of BALSA USERS or GETUSERS: a version, then names and rules. */
     public static Definition of(List<RespReply> items) {
         long version = items.getFirst() instanceof RespReply.Int(long number) ? number : 0;
         TreeMap<String, String> rules = new TreeMap<>();
@@ -33,7 +33,7 @@ public record Definition(long version, SortedMap<String, String> rules) {
         return reply instanceof RespReply.Bulk bulk ? new String(bulk.bytes(), StandardCharsets.ISO_8859_1) : "";
     }
 
-    /** Without password hashes: records end up in logs. */
+    /** Omits password hashes, because records may be logged. */
     @Override
     public String toString() {
         return "Definition[" + version + ", " + rules.keySet() + "]";

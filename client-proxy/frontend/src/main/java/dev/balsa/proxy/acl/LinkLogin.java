@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A link has all rights, so its proof must stand for a credential that has all rights now:
+ * A link has all permissions, so its proof must be for a credential that currently has all permissions:
  *
  *     proof of                         is accepted
  *     cluster-secret                   always; no other proof is accepted then
@@ -39,7 +39,7 @@ public final class LinkLogin {
         this.defaultUser = defaultUser;
     }
 
-    /** @param isDedicated whether it is {@code cluster-secret}; otherwise it is the default user's password at start */
+    /** @param isDedicated true for {@code cluster-secret}, false for the default user's password at startup */
     public void secret(String value, boolean isDedicated) {
         secret = value;
         dedicated = isDedicated;
@@ -49,12 +49,12 @@ public final class LinkLogin {
         requirepass = password;
     }
 
-    /** Whether the secret that the process started with is still a valid credential. */
+    /** Returns whether the secret that the process started with is still a valid credential. */
     public boolean isSecretValid() {
         return dedicated || grantsAll(secret);
     }
 
-    /** Returns the secret for the links of a standalone server, which lead to itself. */
+    /** Returns the secret for the links of a standalone server, which connect to the server itself. */
     public String standaloneSecret() {
         return isSecretValid() ? secret : ownSecret;
     }
@@ -62,7 +62,7 @@ public final class LinkLogin {
     /**
      * @param fromMember whether the connection comes from the address of a member of a cluster of several nodes
      * @param keptOut whether protected mode refuses anonymous clients from that address
-     * @return null if the connection is no link
+     * @return null if the connection is not accepted as a link
      */
     public @Nullable Account authenticate(byte[] proof, BooleanSupplier fromMember, boolean keptOut) {
         boolean known = proves(proof, secret);

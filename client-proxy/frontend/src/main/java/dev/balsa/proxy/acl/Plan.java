@@ -2,15 +2,15 @@ package dev.balsa.proxy.acl;
 
 import java.util.SortedMap;
 
-/** What an ACL command comes to, before the cluster has agreed to it. Immutable. */
+/** The change that an ACL command would make, before the cluster has committed it. Immutable. */
 public sealed interface Plan {
-    /** @param line the error, with its code and without its minus */
+    /** @param line the error, with its code but without the leading minus */
     record Refused(String line) implements Plan {}
 
     /**
-     * @param expected the version that the change goes on from; if it is another one by now, a new plan is needed
-     * @param rules of users by name, empty for those to be deleted; at version 0 of all users
-     * @param deleted number of users that it deletes
+     * @param expected the version on which the change is based; if the version has changed, a new plan is needed
+     * @param rules by user name, empty for users to delete; at version 0 it contains all users
+     * @param deleted the number of users that the change deletes
      */
     record Change(long expected, SortedMap<String, String> rules, int deleted) implements Plan {}
 }

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Users in a file, a line {@code user <name> <rules>} each, as in Redis' ACL files. Stateless; blocks. */
+/** Reads and writes Redis ACL files, with one line {@code user <name> <rules>} per user. Stateless; blocking. */
 public final class UserFile {
     private UserFile() {}
 
     /**
-     * The users of a file, with the default user if it names none.
+     * Returns the users of a file, including the default user if the file does not define it.
      *
-     * @throws IOException with all that is wrong, as Redis tells it
+     * @throws IOException listing all errors, in Redis' wording
      */
     public static Users read(Path file, CommandIndex index, boolean allChannels) throws IOException {
         Users users = new Users(index);
@@ -54,7 +54,7 @@ public final class UserFile {
         return Arrays.stream(line.strip().split("[ \t\r]+", -1)).filter(word -> !word.isEmpty()).toList();
     }
 
-    /** Replaces the file in one step; only its owner may read it. */
+    /** Replaces the file atomically. Only its owner may read it. */
     public static void write(Path file, List<String> lines) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(draft);
@@ -66,7 +66,7 @@ public final class UserFile {
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** The lines of all users. */
+    /** Returns one line per user. */
     public static List<String> lines(Definition users) {
         List<String> lines = new ArrayList<>();
         users.rules().forEach((name, rules) -> lines.add("user " + name + " " + rules));

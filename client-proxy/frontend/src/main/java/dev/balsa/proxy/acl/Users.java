@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users of a process. They begin as its configuration says (version 0) and follow the cluster's definition once
- * there is one. Thread-safe: changes are made one after the other, reads take no lock.
+ * The ACL users of a process. They come from its configuration (version 0) until the cluster has a definition, and
+ * follow that definition afterwards. Thread-safe: changes are serialized, reads take no lock.
  */
 public final class Users {
     private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
@@ -31,7 +31,7 @@ public final class Users {
     private String requirepass = "";
     private BiConsumer<Account, User> listener = (_, _) -> {};
 
-    /** The default user alone, who may everything without a password. */
+    /** Starts with only the default user, which has all permissions and no password. */
     public Users(CommandIndex index) {
         this.index = index;
         ofDefault = new Account(newDefault());
@@ -45,7 +45,9 @@ public final class Users {
         return draft.toUser();
     }
 
-    /** Called with every user that was changed or deleted, and what it was before; on the changing thread. */
+    /**
+     * Sets the listener for changed or deleted users. It receives the previous rules and runs on the changing thread.
+     */
     public synchronized void onChange(BiConsumer<Account, User> changed) {
         listener = changed;
     }
@@ -59,18 +61,18 @@ public final class Users {
         return newUsersHaveAllChannels;
     }
 
-    /** Why users cannot be defined here; empty: they can. */
+    /** Sets the reason why users cannot be defined in this process; empty if they can. */
     public void unsafe(String why) {
         unsafe = why;
     }
 
-    // -- looking ------------------------------------------------------------------------------------------------
+    // -- queries ------------------------------------------------------------------------------------------------
 
     public Account defaultAccount() {
         return ofDefault;
     }
 
-    /** Whether a connection has to say who it is before it may do anything. */
+    /** Returns whether a connection must authenticate before it can run commands. */
     public boolean mustAuthenticate() {
         User user = ofDefault.user();
         return !user.noPassword() || !user.enabled();
@@ -80,18 +82,20 @@ public final class Users {
         return accounts.get(name);
     }
 
-    /** By name. */
+    /** Returns all accounts, sorted by name. */
     public Collection<Account> all() {
         return Collections.unmodifiableCollection(accounts.values());
     }
 
-    /** The user, if the password is right; null for any reason why not. */
+    /** Returns the account if the password is correct, or null on any failure. */
     public @Nullable Account authenticate(String name, byte[] password) {
         Account account = accounts.get(name);
         return account != null && account.user().accepts(password) ? account : null;
     }
 
-    /** Authenticates nodes and proxies, which check their clients' rights themselves and are in no list of users. */
+    /**
+     * Authenticates nodes and proxies, which check their clients' permissions themselves and are not listed as users.
+     */
     public LinkLogin links() {
         return links;
     }
@@ -106,19 +110,19 @@ public final class Users {
         return version;
     }
 
-    // -- as the configuration says ------------------------------------------------------------------------------
+    // -- users from the configuration ---------------------------------------------------------------------------
 
     /**
      * {@code requirepass}: the default user's password, empty for none.
      *
-     * @return null, or why it cannot be changed
+     * @return null, or the reason why it cannot be changed
      */
     public synchronized @Nullable String requirepass(String password) {
         if (password.equals(requirepass)) {
             return null;
         }
         if (version > 0) {
-            return "the cluster's users are defined by ACL now: use ACL SETUSER default resetpass and >password";
+            return "the cluster's users are managed with ACL commands: use ACL SETUSER default resetpass and >password";
         }
         if (!unsafe.isEmpty() && !password.isEmpty()) {
             return unsafe;
@@ -132,10 +136,10 @@ public final class Users {
     }
 
     /**
-     * A {@code user} line of a configuration or of an ACL file.
+     * Applies a {@code user} line of a configuration or an ACL file.
      *
      * @param words the name and its rules
-     * @return null, or what is wrong
+     * @return null, or the error message
      */
     public synchronized @Nullable String configure(List<String> words) {
         String name = words.getFirst();
@@ -161,9 +165,9 @@ public final class Users {
         return null;
     }
 
-    // -- as the cluster says ------------------------------------------------------------------------------------
+    // -- users from the cluster ---------------------------------------------------------------------------------
 
-    /** Takes over the cluster's definition if it is newer than the one known. */
+    /** Adopts the cluster's definition if it is newer than the current one. */
     public synchronized void take(Definition newer) {
         if (newer.version() <= version) {
             return;
@@ -172,7 +176,10 @@ public final class Users {
         put(newer);
     }
 
-    /** Takes over what another process has from its configuration; own users and the own password stay. */
+    /**
+     * Adopts the users that another process has from its configuration. Users defined only here and the local
+     * {@code requirepass} are kept.
+     */
     public synchronized void takeConfigured(Definition other) {
         if (version > 0 || other.version() > 0) {
             return;
@@ -215,7 +222,7 @@ public final class Users {
         links.revoke().forEach(link -> listener.accept(link, link.user()));
     }
 
-    /** Rules of commands that this process does not know, because another's version is newer, are left out. */
+    /** Skips rules for commands that this process does not know, which come from a newer release. */
     private User read(String name, String rules) {
         UserDraft draft = new UserDraft(name, index, false);
         List<String> merged = UserDraft.merge(List.of(rules.split(" ", -1)));
@@ -225,7 +232,7 @@ public final class Users {
         return draft.toUser();
     }
 
-    /** The commands are others now. */
+    /** Re-evaluates all rules against a new command table. */
     public synchronized void commands(CommandIndex now) {
         index = now;
         for (Account account : accounts.values()) {
@@ -233,7 +240,7 @@ public final class Users {
         }
     }
 
-    // -- changes to be agreed on --------------------------------------------------------------------------------
+    // -- changes that the cluster must commit -------------------------------------------------------------------
 
     /** ACL SETUSER. */
     public synchronized Plan planSet(String name, List<String> words) {
@@ -269,7 +276,7 @@ public final class Users {
         return planned(rules, deleted.size());
     }
 
-    /** ACL LOAD: these users and no others. */
+    /** ACL LOAD: replaces all users with the given ones. */
     public synchronized Plan planReplace(Users others) {
         SortedMap<String, String> rules = base();
         accounts.keySet().forEach(name -> rules.put(name, ""));
@@ -281,7 +288,7 @@ public final class Users {
         return unsafe.isEmpty() ? new Plan.Change(version, rules, deleted) : new Plan.Refused("ERR " + unsafe);
     }
 
-    /** The first change of all carries every user: the cluster knows of none yet. */
+    /** The first change includes every user, because the cluster has none yet. */
     private SortedMap<String, String> base() {
         return version == 0 ? new TreeMap<>(definition().rules()) : new TreeMap<>();
     }
@@ -290,7 +297,7 @@ public final class Users {
         return new UserDraft(from, index, newUsersHaveAllChannels);
     }
 
-    /** As {@link #apply}, for a log: a rule that may be a password is not shown. */
+    /** Like {@link #apply}, but for logging: the error hides any rule that could be a password. */
     private static @Nullable String applyConfigured(UserDraft draft, List<String> rules) {
         for (int i = 0; i < rules.size(); i++) {
             String rule = rules.get(i);

@@ -1,4 +1,7 @@
-/** The users of a process, how the cluster agrees on them, and what was denied. What rules mean is in {@code proto}. */
+/**
+ * The ACL users of a process, their replication through the cluster, and the ACL log. The semantics of rules are in
+ * {@code proto}.
+ */
 @NullMarked
 package dev.balsa.proxy.acl;
 

@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 
 /**
- * Bytes that were received long before anybody can do anything with them, in order. They lie outside the heap and in
- * pieces, so much of it is neither copied as it grows nor a burden to the collector. Owned by one thread.
+ * A queue of bytes that were received long before they can be processed. They are stored off-heap in chunks, so a large
+ * backlog is not copied as it grows and does not burden the garbage collector. Owned by one thread.
  */
 public final class Backlog {
     private static final int PIECE_BYTES = 64 << 10;
@@ -18,12 +18,12 @@ public final class Backlog {
         return pieces.isEmpty();
     }
 
-    /** What it takes. */
+    /** The allocated memory, in bytes. */
     public long capacity() {
         return capacity;
     }
 
-    /** Adds everything that can be read from {@code bytes}; what does not fit into the last piece begins another. */
+    /** Appends all readable bytes of {@code bytes}, starting a new chunk whenever the last one is full. */
     public void append(ByteBuf bytes, ByteBufAllocator allocator) {
         while (bytes.isReadable()) {
             ByteBuf last = pieces.peekLast();
@@ -36,7 +36,7 @@ public final class Backlog {
         }
     }
 
-    /** Moves the oldest piece, if there is one. */
+    /** Moves the oldest chunk, if there is one, to {@code queue}. */
     public void moveTo(ByteQueue queue) {
         ByteBuf first = pieces.pollFirst();
         if (first != null) {

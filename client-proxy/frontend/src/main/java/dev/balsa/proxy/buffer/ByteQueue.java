@@ -3,15 +3,15 @@ package dev.balsa.proxy.buffer;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Bytes that were received and are not done with: added at the end, taken from the front. Grows geometrically with what
- * is really there. Owned by one thread.
+ * A FIFO queue of received bytes that are not yet processed. Grows geometrically with the data actually received. Owned
+ * by one thread.
  */
 public final class ByteQueue {
     private static final byte[] NOTHING = {};
     private static final int FIRST_BYTES = 512;
-    /** A larger array is given back as soon as it is empty. */
+    /** A larger array is released as soon as it is empty. */
     private static final int KEPT_BYTES = 16 << 10;
-    /** When one part in so many of what is expected is there, room is made for all of it. */
+    /** Once 1/AHEAD of the expected bytes has arrived, space is allocated for all of them. */
     private static final int AHEAD = 8;
 
     private byte[] array = NOTHING;
@@ -56,17 +56,19 @@ public final class ByteQueue {
         to += length;
     }
 
-    /** What is in it is the beginning of so many bytes: it grows to them in few steps, and not beyond. */
+    /**
+     * Announces the total size of the data being received, so that the queue grows to it in few steps and no further.
+     */
     public void expect(long bytes) {
         expected = bytes;
     }
 
-    /** Whether {@link #expect} holds: nothing was taken since. */
+    /** True if {@link #expect} is still in effect, that is, nothing was consumed since. */
     public boolean expectsMore() {
         return expected > 0;
     }
 
-    /** The first {@code length} bytes are done with. */
+    /** Discards the first {@code length} bytes. */
     public void consumed(int length) {
         expected = length > 0 ? 0 : expected;
         from += length;
@@ -79,7 +81,7 @@ public final class ByteQueue {
         }
     }
 
-    /** Gives the room back, if nothing is in it. */
+    /** Releases the array if the queue is empty. */
     public void trim() {
         if (isEmpty()) {
             clear();
@@ -107,7 +109,7 @@ public final class ByteQueue {
                 larger = needed * AHEAD >= expected ? expected : Math.min(larger, expected);
             }
             if (needed > Integer.MAX_VALUE - 16) {
-                throw new IllegalStateException("a request buffer of " + needed + " bytes");
+                throw new IllegalStateException("request buffer too large: " + needed + " bytes");
             }
             byte[] grown = new byte[(int) Math.min(larger, Integer.MAX_VALUE - 16)];
             System.arraycopy(array, from, grown, 0, size);

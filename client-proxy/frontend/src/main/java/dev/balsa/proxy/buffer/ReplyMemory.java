@@ -4,23 +4,26 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the replies that clients have not read yet take in this process, and how much that may be. Each connection books
- * its part. The more is taken, the less one client may have before it is held up; should the sum become too large all
- * the same, the loop that notices cuts its connection with the largest part. So slow readers cost themselves their
- * connections, and never the process its memory. Thread-safe.
+ * Accounts for and limits the memory of replies that clients have not read yet, for the whole process. Each connection
+ * reports its share. The more is in use, the less a client may buffer before it is paused. If the total still exceeds
+ * the limit, the event loop that detects it closes its connection with the largest share. Slow readers can therefore
+ * lose their connections but cannot exhaust the process's memory. Thread-safe.
  */
 public final class ReplyMemory {
-    /** Of the memory for replies in sockets, and of the heap, where those wait that have to be put in order. */
+    /**
+     * Divisor of direct memory, which holds replies in socket buffers, and of the heap, which holds replies that await
+     * reordering.
+     */
     private static final int SHARE = 4;
     private static final long WINDOW_MAX_BYTES = 16 << 20;
     private static final long WINDOW_MIN_BYTES = 64 << 10;
-    /** One client may have this part of what is still free. */
+    /** One client may use 1/WINDOWS of the remaining budget. */
     private static final int WINDOWS = 32;
 
     private final AtomicLong bytes = new AtomicLong();
     private final long maxBytes;
 
-    /** A quarter of what the JVM may use. */
+    /** Uses a quarter of the JVM's memory limit. */
     public ReplyMemory() {
         this(Math.min(PlatformDependent.maxDirectMemory(), Runtime.getRuntime().maxMemory()) / SHARE);
     }
@@ -41,7 +44,7 @@ public final class ReplyMemory {
         return bytes.get();
     }
 
-    /** How much one client may have before it is held up. */
+    /** The number of bytes that one client may buffer before it is paused. */
     public long windowBytes() {
         return Math.clamp((maxBytes - bytes.get()) / WINDOWS, WINDOW_MIN_BYTES, WINDOW_MAX_BYTES);
     }

@@ -4,20 +4,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What the long requests of all clients of a kind of port may take together, from their announcement until they are
- * answered. Each connection takes its part before it reads on ({@link RequestShare}); for whom there is none, it waits.
- * So many clients that send much cost each other time, and never the process its memory.
+ * The memory budget shared by the large requests of all clients on one kind of port. A request is counted from the
+ * announcement of its size until its reply. A connection reserves its share before it continues reading
+ * ({@link RequestShare}), and waits if none is available. Many clients with large requests therefore slow each other
+ * down but cannot exhaust the process's memory.
  *
- * <p>Plain ports and cluster ports have one each, because a request from a plain port may have to wait for memory of
- * another node, behind its cluster port. Nobody there waits for another node, so no two nodes wait for each other.
- * Thread-safe.
+ * <p>Non-cluster ports and cluster ports have separate budgets, because a request on a non-cluster port may wait for
+ * memory on another node's cluster port. A request on a cluster port never waits for another node, so two nodes cannot
+ * deadlock. Thread-safe.
  */
 public final class RequestMemory {
-    /** Of the heap, in sixteenths: both kinds of ports together have three eighths. */
+    /** The budget in sixteenths of the heap: both kinds of ports together get three eighths. */
     private static final int SIXTEENTHS = 3;
-    /** Of the heap, for one whose value has 64 MB. */
+    /** Heap divisor that caps the allowance for a request with a 64 MB value. */
     private static final int SHARE_OF_LEAST = 4;
-    /** Of the heap, for one: replicas keep one of each group while it comes through the log. */
+    /** Heap divisor for a single request: replicas hold one request per group while it passes through the log. */
     private static final int SHARE_OF_ONE = 8;
     /** A value of 64 MB fits, unless the heap is very small. */
     private static final long LEAST_BYTES = 72L << 20;
@@ -37,12 +38,12 @@ public final class RequestMemory {
         maxBytes = Math.max(heapBytes / 16 * SIXTEENTHS, longestBytes);
     }
 
-    /** No request may be longer. */
+    /** The maximum size of a request. */
     public long longestBytes() {
         return longestBytes;
     }
 
-    /** What is taken. */
+    /** The number of bytes reserved. */
     public long bytes() {
         return taken.get();
     }
@@ -64,7 +65,7 @@ public final class RequestMemory {
         taken.addAndGet(-bytes);
     }
 
-    /** Whether somebody waits for it. */
+    /** True if a connection is waiting for memory. */
     boolean isWanted() {
         return System.nanoTime() - refusedNanos < WANTED_NANOS;
     }

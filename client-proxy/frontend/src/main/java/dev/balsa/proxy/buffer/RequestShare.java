@@ -3,10 +3,10 @@ package dev.balsa.proxy.buffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A connection's part of {@link RequestMemory}: only for long requests is there one. Owned by the connection's loop.
+ * A connection's share of {@link RequestMemory}. Only large requests need one. Owned by the connection's event loop.
  */
 public final class RequestShare {
-    /** Requests up to this need none. */
+    /** Requests up to this size need no reservation. */
     public static final int SHORT_MAX_BYTES = 1 << 20;
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -20,7 +20,7 @@ public final class RequestShare {
         this.memory = memory;
     }
 
-    /** Takes what a request of so many bytes needs; false: it has to wait. */
+    /** Reserves memory for a request of the given size. Returns false if the connection must wait. */
     public boolean covers(long requestBytes) {
         if (requestBytes <= Math.max(SHORT_MAX_BYTES, bytes)) {
             waits = false;
@@ -34,7 +34,7 @@ public final class RequestShare {
         return !waits;
     }
 
-    /** A request is there as a whole, though perhaps nobody gave it leave: it was read ahead. */
+    /** Called when a request has arrived completely, possibly without a reservation because it was read ahead. */
     public void arrived() {
         waits = false;
     }
@@ -43,17 +43,17 @@ public final class RequestShare {
         return waits;
     }
 
-    /** Whether it has waited for so long that those who have the memory may be waiting for each other. */
+    /** True if the wait has timed out, which suggests that the connections holding the memory are deadlocked. */
     public boolean isHopeless() {
         return waits && bytes > 0 && System.nanoTime() - waitingSinceNanos > TIMEOUT_NANOS;
     }
 
-    /** Whether others wait for what this connection has. */
+    /** True if other connections are waiting for memory that this one holds. */
     public boolean isWanted() {
         return bytes > 0 && !waits && memory.isWanted();
     }
 
-    /** Gives back what is more than {@code needed} bytes. */
+    /** Releases the reservation beyond {@code needed} bytes. */
     public void keep(long needed) {
         waits = false;
         long kept = needed > SHORT_MAX_BYTES ? Math.min(needed, bytes) : 0;

@@ -1,4 +1,4 @@
-/** Bytes that wait: queues that grow with what has arrived, and how much memory all of them may take. */
+/** Byte queues that grow with the received data, and the limits on their total memory. */
 @NullMarked
 package dev.balsa.proxy.buffer;
 

@@ -16,7 +16,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** What ACL tells. What changes users is {@link UserChanges}'. Stateless; runs on the connection's loop. */
+/**
+ * The ACL subcommands that do not change users; see {@link UserChanges} for the others. Stateless; runs on the
+ * connection's event loop.
+ */
 final class AclCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int PASSWORD_BITS = 256;
@@ -81,7 +84,7 @@ final class AclCommands {
         }
     }
 
-    /** Writes a text that has one char a byte. */
+    /** Writes a Latin-1 string, one byte per char. */
     static void text(String latin, RespWriter reply) {
         byte[] bytes = latin.getBytes(StandardCharsets.ISO_8859_1);
         reply.bulk(bytes, 0, bytes.length);

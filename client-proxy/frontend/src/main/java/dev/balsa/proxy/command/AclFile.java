@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ACL LOAD and SAVE with the {@code aclfile} of this process. Loading makes the file's users the cluster's. Files are
- * read and written on a thread of their own; everything else happens on the connection's loop.
+ * ACL LOAD and ACL SAVE on this process's {@code aclfile}. Loading replaces the cluster's users with those of the file.
+ * File I/O runs on a separate thread, everything else on the connection's event loop.
  */
 final class AclFile {
     private static final String NO_FILE = "ERR This Redis instance is not configured to use an ACL file. The cluster"
-            + " keeps its users by itself: ACL SETUSER and ACL DELUSER need no saving.";
+            + " persists its users automatically: ACL SETUSER and ACL DELUSER need no ACL SAVE.";
 
     private static final Logger LOG = LoggerFactory.getLogger(AclFile.class);
 
@@ -51,7 +51,7 @@ final class AclFile {
         });
     }
 
-    /** Work that blocks; what it returns goes on on the loop. */
+    /** Blocking work that returns a continuation to run on the event loop. */
     private interface Blocking {
         Runnable run() throws IOException;
     }
@@ -68,7 +68,7 @@ final class AclFile {
             } catch (NoSuchFileException _) {
                 next = () -> answer("ERR Error loading ACLs, opening file '" + file + "': No such file or directory");
             } catch (FileSystemException e) {
-                LOG.warn("the aclfile cannot be read or written: {}", e.toString());
+                LOG.warn("cannot read or write the aclfile {}: {}", file, e.toString());
                 next = () -> answer("ERR There was an error trying to load or save the ACLs. Please check the server "
                         + "logs for more information");
             } catch (IOException e) {

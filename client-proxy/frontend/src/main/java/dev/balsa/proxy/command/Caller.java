@@ -3,17 +3,17 @@ package dev.balsa.proxy.command;
 import dev.balsa.proxy.frontend.Client;
 import org.jspecify.annotations.Nullable;
 
-/** The client whose command is executed, as commands about its own connection see it. Called on its event loop. */
+/** The client whose command is executing, as seen by commands about its own connection. Called on its event loop. */
 public interface Caller extends Client {
-    /** What it tracks; made when it is first asked for. */
+    /** The client's tracking state, created on first use. */
     Tracking tracking();
 
-    /** As {@link #tracking}, null if it has never tracked anything. */
+    /** Like {@link #tracking}, but null if the client has never used tracking. */
     @Nullable Tracking trackingOrNull();
 
-    /** Somebody has logged in, or nobody is any more: the narrower limits end or begin. */
+    /** Called after a login or logout, to lift or apply the stricter limits for unauthenticated clients. */
     void sessionChanged();
 
-    /** RESET: everything is as after connecting. */
+    /** RESET: restores the state of a new connection. */
     void reset();
 }

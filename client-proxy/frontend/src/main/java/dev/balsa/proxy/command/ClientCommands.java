@@ -110,7 +110,7 @@ final class ClientCommands {
         }
     }
 
-    /** Whether every byte of the argument can be printed and none is a space. */
+    /** Returns whether every byte of the argument is printable and not a space. */
     static boolean isPrintable(Args args, int i) {
         for (int k = 0; k < args.length(i); k++) {
             byte b = args.array()[args.offset(i) + k];
@@ -164,7 +164,7 @@ final class ClientCommands {
         }
     }
 
-    /** Takes ON or OFF. */
+    /** A setter for an ON or OFF option. */
     private interface Switch {
         void set(boolean on);
     }
@@ -203,12 +203,12 @@ final class ClientCommands {
         reply.verbatim("txt", text.toString());
     }
 
-    /** Whether the client is of the type: one that listens to channels, or a normal one. */
+    /** Returns whether the client has the given type: pubsub for a subscriber, otherwise normal. */
     static boolean isOfType(Client client, String type) {
         return client.session().listens() ? type.equalsIgnoreCase("pubsub") : type.equalsIgnoreCase("normal");
     }
 
-    /** Whether Redis knows such clients; there are none of servers here. */
+    /** Returns whether Redis knows this client type. The master and replica types match no client here. */
     static boolean isType(String type) {
         return switch (type.toLowerCase(Locale.ROOT)) {
             case "normal", "master", "primary", "replica", "slave", "pubsub" -> true;

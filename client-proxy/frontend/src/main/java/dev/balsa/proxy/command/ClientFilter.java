@@ -31,7 +31,7 @@ final class ClientFilter {
         skipsSelf = kills;
     }
 
-    /** Returns the clients that the arguments from 2 on select, or null after an error reply. */
+    /** Returns the clients selected by the arguments from index 2, or null after writing an error reply. */
     static @Nullable List<Client> select(Client asking, Args args, boolean kills, RespWriter reply) {
         ClientFilter filter = new ClientFilter(asking, args, kills);
         for (int i = 2; i < args.count() && filter.error.isEmpty(); ) {

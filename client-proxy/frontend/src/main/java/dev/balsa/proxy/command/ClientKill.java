@@ -28,7 +28,7 @@ final class ClientKill {
         }
     }
 
-    /** The one who asks still gets the answer. */
+    /** A client that kills itself still receives the reply. */
     private static void kill(Client asking, Client victim) {
         if (victim.id() == asking.id()) {
             asking.closeWhenAnswered();

@@ -7,13 +7,13 @@ import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.Pending;
 
 /**
- * CLIENT UNBLOCK: the client that waits is on a loop of its own, and what it waits for may come first; so the reply
- * comes when it is known what ended the waiting. Stateless.
+ * CLIENT UNBLOCK. The blocked client may be on another event loop and may be served first, so the reply is deferred
+ * until it is known what unblocked it. Stateless.
  */
 final class ClientUnblock {
     private ClientUnblock() {}
 
-    /** Answers {@code pending}; until then the connection executes nothing else. */
+    /** Replies to {@code pending}; until then the connection executes nothing else. */
     static void run(Client client, Args args, Pending pending) {
         boolean error = args.count() == 4 && args.is(3, "ERROR");
         long id = args.number(2);

@@ -13,8 +13,8 @@ import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
 
 /**
- * AUTH and HELLO. Who was made a user anywhere can log in everywhere at once: before somebody is refused by what is
- * known here, the group that keeps the users is asked. Stateless; runs on the connection's loop.
+ * AUTH and HELLO. A user created on any process can immediately log in on all of them: before a login is rejected, the
+ * local users are refreshed from the group that stores them. Stateless; runs on the connection's event loop.
  */
 final class Login {
     private static final String WRONGPASS = "WRONGPASS invalid username-password pair or user is disabled.";
@@ -30,7 +30,7 @@ final class Login {
 
     private Login() {}
 
-    /** Whether the user or the password of a well-formed AUTH or HELLO is not known here. */
+    /** Returns whether the user or password of a well-formed AUTH or HELLO is unknown to this process. */
     static boolean mayBeNews(Caller client, Args args) {
         Credentials asked = Credentials.of(args);
         if (asked == null || isLink(client, asked.user())) {
@@ -41,7 +41,7 @@ final class Login {
                 || !asked.named() && users.defaultAccount().user().noPassword();
     }
 
-    /** Executes the command when this process knows all users that the cluster has now. */
+    /** Executes the command after this process has fetched the cluster's current users. */
     static void later(Caller client, Args args, Pending pending) {
         Args kept = args.copy();
         client.outbox().alone(pending);

@@ -8,7 +8,7 @@ import dev.balsa.proxy.pubsub.ChannelName;
 import dev.balsa.proxy.pubsub.Channels;
 import java.util.List;
 
-/** PUBSUB and its subcommands: who listens in this process. Stateless. */
+/** PUBSUB and its subcommands, which report the subscribers of this process. Stateless. */
 public final class PubSubStats {
     private static final List<String> HELP = List.of(
             "PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -28,7 +28,7 @@ public final class PubSubStats {
 
     private PubSubStats() {}
 
-    /** Writes the reply of one of them. From any thread. */
+    /** Writes the reply to a subcommand. May be called on any thread. */
     public static void run(Channels channels, CommandEntry entry, Args args, RespWriter reply) {
         switch (entry.name()) {
             case "pubsub|channels" -> names(channels, ChannelKind.CHANNEL, args, reply);

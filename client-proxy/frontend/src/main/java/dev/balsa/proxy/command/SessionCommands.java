@@ -17,7 +17,7 @@ public final class SessionCommands {
 
     private SessionCommands() {}
 
-    /** Executes the command and answers {@code pending}. */
+    /** Executes the command and replies to {@code pending}. */
     public static void run(Caller client, CommandEntry entry, Args args, Pending pending) {
         if (answersLater(client, entry, args, pending)) {
             return;
@@ -63,7 +63,7 @@ public final class SessionCommands {
         pending.reply(reply.array(), 0, reply.length());
     }
 
-    /** Takes the commands that answer when others have done something. */
+    /** Handles the commands whose reply is deferred. Returns false for all others. */
     private static boolean answersLater(Caller client, CommandEntry entry, Args args, Pending pending) {
         Tracking tracking = client.trackingOrNull();
         switch (entry.name()) {
@@ -89,13 +89,13 @@ public final class SessionCommands {
         return true;
     }
 
-    /** The error for a subcommand that has too many arguments, in Redis' words. */
+    /** Writes Redis' error for a subcommand with too many arguments. */
     static void tooMany(String container, Args args, RespWriter reply) {
         reply.error("ERR unknown subcommand or wrong number of arguments for '" + args.text(1) + "'. Try " + container
                 + " HELP.");
     }
 
-    /** A command's request, whose silence it may change, and the writer of its reply. */
+    /** A command's request, whose reply it may suppress, and the writer of its reply. */
     record Answer(Pending pending, RespWriter reply) {}
 
     static void ping(Args args, RespWriter reply) {
@@ -108,7 +108,7 @@ public final class SessionCommands {
         }
     }
 
-    /** In RESP2 a client that listens to channels gets everything in the form of a message. */
+    /** In RESP2, a subscribed client receives every reply in the form of a message. */
     private static void pingOfListener(Args args, RespWriter reply) {
         if (args.count() > 2) {
             ping(args, reply);
@@ -139,7 +139,7 @@ public final class SessionCommands {
 
     private static void monitor(Caller client, Pending pending, RespWriter reply) {
         if (client.session().monitors()) {
-            // Redis does not answer a second time.
+            // Redis does not reply to a repeated MONITOR.
             pending.silent(true);
         } else {
             client.session().monitors(true);
@@ -157,7 +157,7 @@ public final class SessionCommands {
         }
     }
 
-    /** Slots move as a whole, so there is nothing to ask for: accepted and without effect. */
+    /** ASKING is accepted and has no effect: a slot moves atomically, so there are no ASK redirects. */
     private static void asking(Session session, RespWriter reply) {
         if (session.mode() == Mode.PLAIN) {
             reply.error(NO_CLUSTER);

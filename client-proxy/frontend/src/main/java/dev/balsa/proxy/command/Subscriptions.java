@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a connection listens to, and its commands about channels. Owned by the connection's loop. */
+/** A connection's subscriptions and its Pub/Sub commands. Owned by the connection's event loop. */
 public final class Subscriptions implements Subscriber {
     private final Client client;
     private final Requests requests;
@@ -32,7 +32,7 @@ public final class Subscriptions implements Subscriber {
     private int channelCount;
     private int patternCount;
     private int shardCount;
-    /** Decided by the first subscription, for all. */
+    /** Set by the first subscription and valid for all. */
     private boolean frontend;
 
     public Subscriptions(Client client, Requests requests) {
@@ -41,12 +41,12 @@ public final class Subscriptions implements Subscriber {
         this.channels = client.frontend().channels();
     }
 
-    /** Whether it listens to anything; then a client of RESP2 may say little else. */
+    /** True if there is any subscription, which restricts a RESP2 client to a few commands. */
     boolean any() {
         return channelCount + patternCount + shardCount > 0;
     }
 
-    /** Whether the user might listen to all of it before, and may no longer. */
+    /** Returns whether the user has lost the permission for any current subscription. */
     public boolean loseRight(User before, User now) {
         boolean lost = false;
         for (Map.Entry<ChannelKind, Set<ChannelName>> kind : names.entrySet()) {
@@ -58,7 +58,7 @@ public final class Subscriptions implements Subscriber {
         return lost;
     }
 
-    /** Number of subscriptions of one kind. Other threads read it as it happens to be. */
+    /** The number of subscriptions of one kind. Other threads may read a stale value. */
     public int count(ChannelKind kind) {
         return switch (kind) {
             case CHANNEL -> channelCount;
@@ -67,7 +67,7 @@ public final class Subscriptions implements Subscriber {
         };
     }
 
-    /** False: it has to wait for others of this connection, and is decoded again later. */
+    /** Returns false if the command must wait for earlier requests; it is decoded again later. */
     public boolean execute(CommandEntry entry, Args args) {
         switch (entry.name()) {
             case "subscribe" -> {
@@ -99,10 +99,10 @@ public final class Subscriptions implements Subscriber {
         return true;
     }
 
-    // -- listening ----------------------------------------------------------------------------------------------
+    // -- subscribing --------------------------------------------------------------------------------------------
 
     private boolean subscribe(ChannelKind kind, CommandEntry entry, Args args) {
-        // The first message must not come before the replies to what was asked earlier.
+        // The first message must not overtake the replies to earlier requests.
         if (client.outbox().unanswered() > 0 && !requests.isWithin()) {
             return false;
         }
@@ -115,7 +115,7 @@ public final class Subscriptions implements Subscriber {
         fresh.removeAll(names.getOrDefault(kind, Set.of()));
         int max = client.frontend().settings().subscriptionsMax();
         if (refusal.isEmpty() && !client.session().isFrontend() && total() + fresh.size() > max) {
-            refusal = "ERR a client may have " + max + " subscriptions (client-subscriptions-max)";
+            refusal = "ERR a client may have at most " + max + " subscriptions (client-subscriptions-max)";
         }
         if (!refusal.isEmpty()) {
             String line = refusal;
@@ -140,7 +140,7 @@ public final class Subscriptions implements Subscriber {
         return true;
     }
 
-    /** Everyone knows of it who could be reached: from now on messages are delivered. */
+    /** Called when all reachable nodes know of the subscription; starts the delivery of messages. */
     private void complete(ChannelKind kind, List<ChannelName> asked, Set<ChannelName> fresh, Pending pending) {
         RespWriter reply = client.loop().writer(client.session().protocol());
         if (client.closed()) {
@@ -222,7 +222,7 @@ public final class Subscriptions implements Subscriber {
         return channelCount + patternCount + shardCount;
     }
 
-    /** Listens to nothing any more, as after RESET or when the connection ends. */
+    /** Removes all subscriptions, on RESET or when the connection closes. */
     public void end() {
         names.forEach((kind, mine) -> mine.forEach(name -> leave(kind, name)));
         names.clear();
@@ -241,7 +241,8 @@ public final class Subscriptions implements Subscriber {
     }
 
     private boolean publish(ChannelKind kind, CommandEntry entry, Args args) {
-        // Who hears of a change must find it; a frontend has waited already, for the client whose message it is.
+        // Wait for earlier writes, so that a subscriber can read the change it is notified of. A frontend has already
+        // waited on behalf of its client.
         boolean waits = !client.session().isFrontend() && !client.outbox().onlyMessagesAwaited();
         if (waits && !requests.isWithin()) {
             return false;
@@ -255,7 +256,7 @@ public final class Subscriptions implements Subscriber {
             return true;
         }
         if (requests.isWithin()) {
-            // The transaction holds them back itself.
+            // The transaction defers pushes itself.
             int receivers = channels.publish(kind, args.copy(1), args.copy(2));
             requests.answer(entry, reply -> reply.integer(receivers));
             return true;
@@ -268,7 +269,8 @@ public final class Subscriptions implements Subscriber {
     }
 
     /**
-     * By way of one group's leader, the same for all of a client's messages as long as it leads: they stay in order.
+     * Publishes through one group's leader. All messages of a client use the same leader while it leads, which
+     * preserves their order.
      */
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {
         SlotMap slots = client.frontend().view().slots();
@@ -278,7 +280,7 @@ public final class Subscriptions implements Subscriber {
         return requests.toGroup(entry, args, group, slot, client.outbox());
     }
 
-    /** The error line for shard channels that do not belong to this node, or not together; else empty. */
+    /** Returns the error if the shard channels span slots or are not served by this node; otherwise an empty string. */
     private String elsewhere(Args args, int count) {
         if (client.session().mode() == Mode.PLAIN || client.session().isFrontend()) {
             return "";

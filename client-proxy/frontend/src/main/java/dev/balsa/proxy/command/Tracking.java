@@ -22,13 +22,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A reply and the invalidation that makes it void come by different ways, so the order in which they arrive says
- * nothing. Keys of a request are remembered when it is sent, and an invalidation that finds a request with its key
- * unanswered waits until the reply has gone out: the client never takes for good what it was told is not. A reply that
- * comes from a node whose changes are not heard (its link is just being opened) is made void at once.
+ * A reply and the invalidation that makes it stale travel on different paths, so their arrival order is meaningless.
+ * The keys of a request are tracked when it is sent. An invalidation for a key with an unanswered request is deferred
+ * until the reply has been sent, so the client never caches a value that was already invalidated. A reply from a node
+ * whose changes are not received yet (its link is still opening) is invalidated immediately.
  */
 
-/** CLIENT TRACKING of one client. Owned by the connection's loop; CLIENT LIST reads flags on other threads. */
+/**
+ * The CLIENT TRACKING state of one client. Owned by the connection's event loop; CLIENT LIST reads the flags on other
+ * threads.
+ */
 public final class Tracking implements Tracker {
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(StandardCharsets.US_ASCII);
 
@@ -37,22 +40,22 @@ public final class Tracking implements Tracker {
         static final Options OFF = new Options(false, false, false, false, 0);
     }
 
-    /** A request on its way whose keys are those of copies, and what of them changes meanwhile. */
+    /** An in-flight request on tracked keys, and the invalidations that arrive before its reply. */
     private static final class InFlight {
         private final long place;
         private final List<byte[]> keys;
-        /** Which of them are remembered when it is answered, for all it may read. */
+        /** The keys that the request may read, which stay tracked after its reply. */
         private final List<byte[]> read;
         private final boolean mayEmpty;
         private final List<byte[]> invalid = new ArrayList<>();
         private boolean allInvalid;
         private boolean told;
         /**
-         * Keys that a transaction of this process has read behind its own writes, and that the client had not read
-         * before: what changes them until it is answered was earlier than what was read.
+         * Keys that a transaction in this process read after its own writes and that the client had not read before.
+         * Any change reported before the reply precedes that read.
          */
         private List<byte[]> fresh = List.of();
-        /** Of a script that runs in this process, which tells what it reads. */
+        /** True for a script that runs in this process and reports the keys that it reads. */
         private boolean ofScript;
         private boolean wanted;
 
@@ -65,7 +68,7 @@ public final class Tracking implements Tracker {
 
         boolean names(byte[] key) {
             if (ofScript) {
-                // It may read more than it has named.
+                // A script may read keys that it has not declared.
                 return true;
             }
             return has(keys, key);
@@ -81,7 +84,7 @@ public final class Tracking implements Tracker {
         return false;
     }
 
-    /** What a transaction does with a key, all its commands together. */
+    /** The combined effect of all commands of a transaction on one key. */
     private enum Use {
         WRITTEN,
         /** Not written after it was read: the client has the value that the transaction leaves. */
@@ -102,14 +105,14 @@ public final class Tracking implements Tracker {
     private final LoopTable table;
     private final KeyNames names = new KeyNames();
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
-    /** What a script has read that was carried out at once. */
+    /** Keys read by a script that executed synchronously, before it was registered as in flight. */
     private final List<byte[]> early = new ArrayList<>();
     private final List<byte[]> queuedKeys = new ArrayList<>();
     private final List<byte[]> queuedReads = new ArrayList<>();
     private final TreeMap<byte[], Use> queuedUses = new TreeMap<>(Arrays::compareUnsigned);
     private boolean queuedOnlyForGroup = true;
     private final TreeSet<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);
-    /** Tells this client's changes from all others', in any process. */
+    /** Identifies this client's changes among those of all clients in all processes. */
     private final long origin = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private volatile Options options = Options.OFF;
     private volatile boolean on;
@@ -123,7 +126,7 @@ public final class Tracking implements Tracker {
         this.table = invalidations.table(client.loop().loop());
     }
 
-    // -- what the client has asked for ----------------------------------------------------------------------------
+    // -- tracking options -----------------------------------------------------------------------------------------
 
     public boolean isOn() {
         return on;
@@ -133,7 +136,7 @@ public final class Tracking implements Tracker {
         return options;
     }
 
-    /** CLIENT CACHING was said for the next command. */
+    /** True if CLIENT CACHING applies to the next command. */
     boolean caching() {
         return caching;
     }
@@ -142,7 +145,7 @@ public final class Tracking implements Tracker {
         caching = true;
     }
 
-    /** Whether the client that invalidations were redirected to is gone. */
+    /** True if the client that invalidations were redirected to has disconnected. */
     public boolean brokenRedirect() {
         return brokenRedirect;
     }
@@ -151,12 +154,12 @@ public final class Tracking implements Tracker {
         return List.copyOf(prefixes);
     }
 
-    /** What of the client's changes is written down with them; 0: nothing. */
+    /** The origin ID recorded with the client's writes, or 0 for none. */
     public long originOfWrites() {
         return on && options.noloop() ? origin : 0;
     }
 
-    /** CLIENT TRACKING ON; {@code added} come to the prefixes that it has. */
+    /** CLIENT TRACKING ON; {@code added} extends the existing prefixes. */
     void start(Options wanted, List<byte[]> added) {
         boolean remembered = remembers();
         options = wanted;
@@ -174,7 +177,7 @@ public final class Tracking implements Tracker {
         }
     }
 
-    /** CLIENT TRACKING OFF, or the end of the connection. */
+    /** Called for CLIENT TRACKING OFF and when the connection closes. */
     public void stop() {
         if (on) {
             prefixes.forEach(prefix -> table.unbroadcast(this, prefix));
@@ -192,18 +195,20 @@ public final class Tracking implements Tracker {
         forgetQueued();
     }
 
-    /** The connection is a link of a process that wants to hear of keys with these prefixes; none: of nothing. */
+    /**
+     * Subscribes the process behind this link to changes of keys with these prefixes. An empty list unsubscribes it.
+     */
     void serveFrontend(List<byte[]> wanted) {
         frontend = !wanted.isEmpty();
         table.frontend(this, wanted);
     }
 
-    /** Whether it is such a link. */
+    /** True if the connection is a link subscribed with {@link #serveFrontend}. */
     boolean servesFrontend() {
         return frontend;
     }
 
-    /** The connection ends. */
+    /** Called when the connection closes. */
     public void end() {
         stop();
         serveFrontend(List.of());
@@ -211,7 +216,7 @@ public final class Tracking implements Tracker {
 
     // -- requests -------------------------------------------------------------------------------------------------
 
-    /** A request was sent on its way, or put into a transaction's queue. */
+    /** Called after a request was submitted or queued in a transaction. */
     public void executed(CommandEntry entry, Args args, boolean queued) {
         if (!on) {
             return;
@@ -262,7 +267,7 @@ public final class Tracking implements Tracker {
         answered();
     }
 
-    /** A script that this client runs has read these keys. */
+    /** Called when a script of this client has read these keys. */
     public void readByScript(List<byte[]> keys) {
         for (InFlight one : inFlight) {
             if (one.ofScript) {
@@ -273,13 +278,13 @@ public final class Tracking implements Tracker {
                 return;
             }
         }
-        // It runs before it is known that it was sent.
+        // The script is running before it has been registered as in flight.
         early.addAll(keys);
     }
 
     private void awaitExec() {
         List<byte[]> fresh = new ArrayList<>();
-        // Else the client may get the group's reply later than others' changes.
+        // Otherwise other clients' changes may be reported before the client receives the group's reply.
         boolean atOnce = queuedOnlyForGroup && client.outbox().unanswered() <= 1;
         if (atOnce && runsHere(queuedKeys)) {
             queuedUses.forEach((key, use) -> {
@@ -291,14 +296,12 @@ public final class Tracking implements Tracker {
         await(List.copyOf(queuedKeys), List.copyOf(queuedReads), true, fresh);
     }
 
-    /**
-     * Whether the client may keep what it replies: of a script it is not known, so it counts as reading all its keys.
-     */
+    /** Returns whether the client may cache the reply. A script is assumed to read all of its keys. */
     public static boolean mayRead(CommandEntry entry) {
         return entry.spec().isReadOnly() || entry.runsScript();
     }
 
-    /** A request was refused before it was sent. */
+    /** Called after every command, including one that was rejected before it was submitted. */
     public void commandDone(String name) {
         if (!client.session().isInTransaction()) {
             forgetQueued();
@@ -325,7 +328,7 @@ public final class Tracking implements Tracker {
         answered();
     }
 
-    /** Values of these keys were sent that were read before it was known that they are kept. */
+    /** Invalidates keys whose values were read and sent before they were tracked. */
     public void readUntracked(List<byte[]> keys) {
         if (remembers()) {
             keys.forEach(key -> table.remember(this, key));
@@ -345,7 +348,7 @@ public final class Tracking implements Tracker {
         return read;
     }
 
-    /** More replies have gone out. */
+    /** Called after replies have been sent; delivers the invalidations that were deferred for them. */
     public void answered() {
         InFlight first = inFlight.peekFirst();
         while (first != null && first.place < client.outbox().firstPlace()) {
@@ -367,14 +370,14 @@ public final class Tracking implements Tracker {
         }
     }
 
-    /** Whether a change of the key would be heard of. */
+    /** Returns whether this process would be notified of a change to the key. */
     private boolean isTracked(byte[] key) {
         ClusterView view = client.frontend().view();
         int group = view.slots().groupOf(Slots.slot(key, 0, key.length));
         return view.leadsHere(group) || invalidations.source().onSubscribed(view.leaderAddress(group));
     }
 
-    // -- what is no longer good -----------------------------------------------------------------------------------
+    // -- invalidation ---------------------------------------------------------------------------------------------
 
     @Override
     public long id() {
@@ -417,7 +420,7 @@ public final class Tracking implements Tracker {
             invalidate(now);
         }
         if (!soon.isEmpty()) {
-            // What has changed them may have been the client's own command: then its reply is on its way, too.
+            // The client's own command may have changed these keys, in which case its reply is about to be sent.
             client.loop().loop().execute(() -> invalidateEach(soon));
         }
     }
@@ -466,7 +469,7 @@ public final class Tracking implements Tracker {
         keys.forEach(out::bulk);
     }
 
-    /** As Redis does: one message for each key, or with BCAST one for all. */
+    /** As in Redis: one message per key, or with BCAST one message for all keys. */
     private void invalidateEach(List<byte[]> keys) {
         if (options.bcast() && !keys.isEmpty()) {
             invalidate(keys);
@@ -475,7 +478,7 @@ public final class Tracking implements Tracker {
         }
     }
 
-    /** @param keys null: all */
+    /** @param keys null for all keys */
     private void invalidate(@Nullable List<byte[]> keys) {
         long redirect = options.redirect();
         Client target = redirect == 0 ? client : client.frontend().clients().find(redirect);
@@ -502,7 +505,7 @@ public final class Tracking implements Tracker {
         } else {
             return;
         }
-        // Redis writes the nil of the client that tracks, not of the one that is told.
+        // Redis encodes the nil in the protocol of the tracking client, not of the recipient.
         append(keys, keys == null ? out.protocol(client.session().protocol()) : out);
         if (redirect == 0) {
             push(target, out.copy());
@@ -511,7 +514,7 @@ public final class Tracking implements Tracker {
         }
     }
 
-    /** What the target has changed itself it hears of after the reply. */
+    /** The target receives invalidations for its own writes after their replies. */
     private static void redirect(Client target, byte[] message) {
         if (target.loop().loop().inEventLoop()) {
             target.outbox().pushInTurn(message);

@@ -18,7 +18,7 @@ final class TrackingCommands {
 
     private TrackingCommands() {}
 
-    /** What stands behind ON or OFF. */
+    /** The options that follow ON or OFF. */
     private static final class Request {
         private final List<byte[]> prefixes = new ArrayList<>();
         private boolean bcast;
@@ -32,9 +32,7 @@ final class TrackingCommands {
         }
     }
 
-    /**
-     * CLIENT TRACKING: answered when every node that can be reached knows that this process wants to hear of changes.
-     */
+    /** CLIENT TRACKING. The reply is sent once this process has subscribed to changes on every reachable node. */
     static void run(Caller client, Args args, Pending pending) {
         RespWriter reply = client.loop().writer(client.session().protocol());
         Request request = new Request();
@@ -207,9 +205,7 @@ final class TrackingCommands {
         return flags;
     }
 
-    /**
-     * PING of a link that hears of changes: what others have handed to the loop for it before is ahead of the reply.
-     */
+    /** PING on a link subscribed to changes. The reply follows all invalidations already queued on the event loop. */
     static void pong(Caller client, Pending pending) {
         answerLater(client, pending, "+PONG\r\n");
     }
@@ -222,12 +218,12 @@ final class TrackingCommands {
     }
 
     /**
-     * BALSA TRACK [prefix ...]: the process behind the link wants to hear of keys with these prefixes; none: of
-     * nothing.
+     * BALSA TRACK [prefix ...]: subscribes the process behind the link to changes of keys with these prefixes. Without
+     * prefixes it unsubscribes.
      */
     static void frontend(Caller client, Args args, RespWriter reply) {
         if (!client.session().isFrontend()) {
-            reply.error("ERR BALSA TRACK is for nodes and proxies");
+            reply.error("ERR BALSA TRACK is only for nodes and proxies");
             return;
         }
         List<byte[]> prefixes = new ArrayList<>();

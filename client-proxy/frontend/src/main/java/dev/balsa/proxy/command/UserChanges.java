@@ -17,19 +17,20 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * ACL SETUSER, DELUSER, LOAD and SAVE. The cluster's users are state of its first group: a change is worked out here
- * and written there if nobody else was faster, else worked out again. It is answered when it is committed, and in force
- * in this process; others follow. Stateless; runs on the connection's loop.
+ * ACL SETUSER, DELUSER, LOAD and SAVE. The cluster's users are stored in the metadata group. A change is computed
+ * locally and written with compare-and-set; after a conflict it is recomputed. The reply is sent once the change is
+ * committed and in effect in this process; other processes apply it later. Stateless; runs on the connection's event
+ * loop.
  */
 public final class UserChanges {
-    /** The group that keeps the users. */
+    /** The metadata group, which stores the users. */
     private static final int GROUP = 0;
     private static final int TRIES_MAX = 32;
-    private static final String BUSY = "ERR users are being changed by others, too: try again";
+    private static final String BUSY = "ERR too many concurrent changes to ACL users; try again";
 
     private UserChanges() {}
 
-    /** Executes the command and answers {@code pending}. */
+    /** Executes the command and replies to {@code pending}. */
     public static void run(Client client, Pending pending, Args args) {
         Users users = client.frontend().users();
         List<String> words = words(args);
@@ -51,7 +52,7 @@ public final class UserChanges {
     }
 
     /**
-     * Takes over the cluster's users as they are now, and goes on; if the cluster cannot tell, its error answers
+     * Fetches the cluster's current users, then runs {@code then}. If the fetch fails, its error is the reply to
      * {@code pending}.
      */
     static void catchUp(Client client, Pending pending, Runnable then) {
@@ -69,7 +70,7 @@ public final class UserChanges {
         });
     }
 
-    /** One change until it is written. */
+    /** One change, retried until it is committed. */
     static final class Attempt {
         private final Client client;
         private final Pending pending;
@@ -106,7 +107,7 @@ public final class UserChanges {
             Args command = InternalCommand.SET_USERS.args(change.expected(), words);
             CommandEntry entry = client.frontend().commands().find(command);
             if (entry == null) {
-                router().fail(pending, "ERR this cluster does not know users yet");
+                router().fail(pending, "ERR this cluster does not support ACL users yet");
                 return;
             }
             GroupCall.send(router(), pending, GROUP, entry, command, reply -> written(change, reply));

@@ -1,4 +1,4 @@
-/** Commands that a frontend answers itself: about the connection, users, channels, and copies that clients keep. */
+/** Commands that the frontend executes itself: connection state, ACL users, Pub/Sub and client-side caching. */
 @NullMarked
 package dev.balsa.proxy.command;
 

@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What goes back to a client: replies in the order of the requests, and between them what nobody asked for
- * ({@link #push}). Requests without a reply stand in the {@link ReplyRing}; {@link RepliesInOrder} keeps the order.
- * Owned by the connection's loop.
+ * The output side of a connection: replies in request order, interleaved with push messages ({@link #push}). Unanswered
+ * requests are kept in the {@link ReplyRing}; {@link RepliesInOrder} maintains the order. Owned by the connection's
+ * event loop.
  */
 final class Answers implements Outbox {
     private static final Logger log = LoggerFactory.getLogger(Answers.class);
@@ -52,17 +52,17 @@ final class Answers implements Outbox {
     private final RepliesInOrder replies;
     private final Submissions submissions;
     private @Nullable Pending exclusive;
-    /** Where the last request stands that is no PUBLISH. */
+    /** The ring position just after the last request that is not a Pub/Sub command. */
     private long othersTo;
     private @Nullable RespWriter held;
     private final ArrayDeque<Message> inTurn = new ArrayDeque<>(1);
     private @Nullable Pending waiting;
     private volatile @Nullable Waiting waitingFor;
-    /** What a waiting client is answered that has lost the right to wait. */
+    /** The error for a blocked client that has lost the permission for its command. */
     private @Nullable String lostRight;
     private Consumer<Boolean> onUnblocked = _ -> {};
 
-    /** What is to be sent when the request at a place has been answered. */
+    /** A message to send once the request at a given position has been answered. */
     private static final class Message {
         private final long place;
         private final byte[] bytes;
@@ -84,7 +84,7 @@ final class Answers implements Outbox {
         this.submissions = new Submissions(crossGroup, client.session(), loop.loop(), ring);
     }
 
-    /** A request that will be answered. */
+    /** Registers a request that awaits a reply. */
     void await(Pending pending) {
         ring.add(pending);
         if (pending.entry().kind() != CommandEntry.Kind.PUBSUB) {
@@ -92,13 +92,13 @@ final class Answers implements Outbox {
         }
     }
 
-    /** A request that will be answered by something else than a group. */
+    /** Registers a request whose reply does not come from a group. */
     void awaitOwn(Pending pending) {
         await(pending);
         submissions.began(pending);
     }
 
-    /** As {@link #awaitOwn}; until it is answered nothing else is executed. */
+    /** Like {@link #awaitOwn}, but nothing else is executed until the request is answered. */
     void awaitAlone(Pending pending) {
         awaitOwn(pending);
         exclusive = pending;
@@ -111,12 +111,12 @@ final class Answers implements Outbox {
         }
     }
 
-    /** Whether nothing else is executed until a request is answered. */
+    /** True if execution is suspended until a request is answered. */
     boolean isAlone() {
         return exclusive != null;
     }
 
-    /** A request that may wait for other clients; until it is answered nothing else is executed. */
+    /** Registers a blocking request. Nothing else is executed until it is answered. */
     void mayWait(Pending pending, Args args) {
         exclusive = pending;
         waiting = pending;
@@ -124,17 +124,17 @@ final class Answers implements Outbox {
         frontend.clients().blocked(1);
     }
 
-    /** Whether the client waits in a blocking command, as far as is known here. Any thread. */
+    /** True if the client is in a blocking command, as far as this process knows. May be called on any thread. */
     boolean isBlocked() {
         return waitingFor != null;
     }
 
-    /** What it waits for; null: nothing. Any thread. */
+    /** The command in which the client is blocked, or null. May be called on any thread. */
     @Nullable Waiting waitingFor() {
         return waitingFor;
     }
 
-    /** Ends the waiting with an error, unless what is waited for comes first. */
+    /** Unblocks the client with an error, unless it is served first. */
     void refuseWaiting(String error) {
         lostRight = error;
         unblock(Unblock.ERROR, _ -> {});
@@ -166,7 +166,7 @@ final class Answers implements Outbox {
         }
     }
 
-    /** Whether a reply is the one that {@link Pending#unblock} asked for. */
+    /** Returns whether a reply is the result of {@link Pending#unblock}. */
     private static boolean isUnblocked(Pending pending, byte[] bytes, int offset, int length) {
         if (pending.unblocked() == null || pending.entry().kind() == CommandEntry.Kind.ADMIN) {
             return pending.unblocked() != null;
@@ -207,7 +207,7 @@ final class Answers implements Outbox {
         return output;
     }
 
-    /** Whether nothing more may be executed before something was answered or read. */
+    /** True if execution must pause until a request is answered or the client reads replies. */
     boolean full() {
         return submissions.anyRefused() || exclusive != null || ring.size() >= frontend.settings().unansweredMax()
                 || flow.isFull(ring.size());
@@ -239,14 +239,17 @@ final class Answers implements Outbox {
         if (error) {
             frontend.stats().error(bytes, offset, length);
             if (pending.script() != KnownScripts.NONE && bytes[offset + 1] == 'N') {
-                // NOSCRIPT, as a rule.
+                // Usually NOSCRIPT.
                 loop.scripts().forget(pending.script());
             }
         }
         send(pending, bytes, offset, length);
     }
 
-    /** A change of leader has ended the waiting, and nothing was taken: a plain client need not hear of it. */
+    /**
+     * Retries a blocking command at the next leader if a leader change unblocked it before it consumed anything. This
+     * hides the failover from a non-cluster client.
+     */
     private boolean waitsAtNextLeader(Pending pending, byte[] bytes, int offset, int length) {
         Waiting what = waitingFor;
         if (what == null || router.mode() != Mode.PLAIN || pending.group() < 0 || pending.hasBegun()
@@ -294,7 +297,7 @@ final class Answers implements Outbox {
     @Override
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         if (client.closed()) {
-            // Not recycled: an answer may be on its way.
+            // Not recycled: a reply may still arrive.
             rest.cancel();
             return;
         }
@@ -306,12 +309,12 @@ final class Answers implements Outbox {
         }
     }
 
-    /** The client may have taken what was sent: then it gets more of a long reply. */
+    /** Continues a long reply if the client has read what was already sent. */
     void goOn() {
         replies.goOn();
     }
 
-    /** Books an answer; false if nobody waits for it any more. */
+    /** Records that a request was answered. Returns false if the client has disconnected. */
     private boolean answered(Pending pending) {
         submissions.answered(pending);
         if (pending == exclusive) {
@@ -330,11 +333,11 @@ final class Answers implements Outbox {
     public void refused(Pending pending, Refusal why, Args args) {
         boolean alone = pending == exclusive;
         if (pending == waiting) {
-            // XREAD comes back with ids in the place of $.
+            // XREAD is returned with concrete IDs in place of $.
             waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
         }
         if (why instanceof Refusal.Migrating moving && client.session().isFrontend() && !client.closed()) {
-            // Other clients of that frontend must not wait with this one.
+            // The other clients of that frontend must not be delayed by this request.
             router.fail(pending, moving.errorLine());
             return;
         }
@@ -350,14 +353,14 @@ final class Answers implements Outbox {
     public void unknown(Pending pending, String reason) {
         waitedFor(pending, false);
         if (client.session().isFrontend() && !client.closed() && !pending.hasBegun()) {
-            // Behind a frontend are many clients: it closes the connection of the one whose command it was.
+            // A frontend serves many clients, so it closes only the connection of the client that sent the command.
             router.fail(pending, ErrorCode.OUTCOME_UNKNOWN.line());
             return;
         }
         if (!answered(pending)) {
             return;
         }
-        log.info("client {} is closed: the outcome of its {} is unknown: {}", client.peer(), pending.entry().name(),
+        log.info("closing client {}: the outcome of its {} is unknown: {}", client.peer(), pending.entry().name(),
                 reason);
         pending.keepUnknown();
         client.stopReading();
@@ -366,7 +369,7 @@ final class Answers implements Outbox {
         }
     }
 
-    // -- what nobody asked for ----------------------------------------------------------------------------------
+    // -- push messages ------------------------------------------------------------------------------------------
 
     @Override
     public void push(byte[] bytes, int offset, int length) {
@@ -429,25 +432,25 @@ final class Answers implements Outbox {
         }
     }
 
-    // -- the end ------------------------------------------------------------------------------------------------
+    // -- flushing and closing -----------------------------------------------------------------------------------
 
     @Override
     public void flush() {
         output.flush();
     }
 
-    /** Gives room back, if nothing is awaited. */
+    /** Releases spare memory if no request is unanswered. */
     void trim() {
         ring.trim();
         submissions.trim();
     }
 
-    /** The connection is closed: nobody waits any more. */
+    /** Called when the connection is closed; abandons all unanswered requests. */
     void close() {
         submissions.close();
         flow.close();
         replies.close();
-        // May be answered at once, and recycled: it must not stand among the unanswered any more.
+        // The request may be answered synchronously and recycled, so it must already be removed from the ring.
         Pending left = waiting;
         if (left != null) {
             left.unblock(Unblock.GONE);

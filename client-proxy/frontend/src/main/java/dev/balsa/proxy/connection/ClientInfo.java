@@ -8,7 +8,7 @@ import dev.balsa.proxy.pubsub.ChannelKind;
 final class ClientInfo {
     private ClientInfo() {}
 
-    /** The line, with the fields of Redis 7.2 and a line feed. */
+    /** Returns the line, with the fields of Redis 7.2 and a trailing line feed. */
     static String of(Connection client) {
         Session session = client.session();
         long now = System.nanoTime();
@@ -48,7 +48,7 @@ final class ClientInfo {
         return tracking == null || !tracking.isOn() ? -1 : tracking.options().redirect();
     }
 
-    /** Also while EXEC has its commands executed. */
+    /** Also true while EXEC executes the queued commands. */
     private static boolean isInTransaction(Connection client) {
         return client.session().isInTransaction() || client.execution().isWithin();
     }

@@ -34,27 +34,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection: requests in, replies out in the order of the requests.
+ * A client connection: reads requests and writes the replies in request order.
  *
- * <p>Here is its life. {@link Input} is what it says, {@link RequestDispatcher} brings it to who serves it, and
- * {@link Answers} is the way back, flushed once per turn of the loop.
+ * <p>This class manages the lifecycle. {@link Input} decodes requests, {@link RequestDispatcher} dispatches them, and
+ * {@link Answers} collects the replies, which are flushed once per event loop iteration.
  *
  * <p>Owned by its event loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements Caller, LoopMember {
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
-    /** Channel, pipeline and the objects here, when nothing is in flight. */
+    /** The memory of an idle connection: channel, pipeline and the objects of this package. */
     private static final long FIXED_BYTES = 4 << 10;
-    /** What TLS keeps for a connection, about. */
+    /** The approximate TLS overhead per connection. */
     private static final long TLS_BYTES = 16 << 10;
-    /** The books are as exact as this. */
+    /** The granularity of memory accounting. */
     private static final long BOOKED_STEP_BYTES = 16 << 10;
-    /** So long a client that is to go may wait in a blocking command. */
+    /** The time for which a closing client may remain in a blocking command. */
     private static final long BLOCKED_LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** So long it may leave its last replies unread; whoever takes some of them gets as long again. */
+    /** The time for which a closing client may leave its last replies unread. Any progress restarts the timeout. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int LAST_WORDS_SECONDS = 5;
-    /** So long who has begun a long request may say nothing while others wait for its memory. */
+    /** The time for which a client may stall within a large request while other clients wait for its memory. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Frontend frontend;
@@ -67,7 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private final Input input;
 
     private long lastActiveNanos;
-    /** By the last sweep. */
+    /** The number of bytes that the client had read at the last sweep. */
     private long taken;
     private long bookedBytes;
     private boolean evicted;
@@ -77,9 +77,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private volatile boolean closing;
     private boolean closed;
     private boolean endOfInput;
-    /** Whether the client went on talking when nothing more was taken from it. */
+    /** True if the client kept sending after its input was no longer processed. */
     private boolean talksOn;
-    /** Whether it has got everything and is only heard to its end. */
+    /** True once all output is sent and the remaining input is only drained. */
     private boolean ended;
     private volatile @Nullable Tracking tracking;
 
@@ -97,7 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         this.lastActiveNanos = peer.openedNanos();
     }
 
-    // -- bytes in -----------------------------------------------------------------------------------------------
+    // -- input --------------------------------------------------------------------------------------------------
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
@@ -130,13 +130,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         read();
     }
 
-    /** Reads on, or not, as the state of the connection says. */
+    /** Enables or disables reading according to the connection's state. */
     private void read() {
         bookMemory();
-        // Who is to go is read from, and what it says forgotten: held up in writing it would not read what is still to
-        // be sent.
+        // Keep reading from a closing client and discard its input: blocked in a write, it would never read the
+        // remaining replies.
         boolean wanted = closing || input.wantsMore();
-        // After the end of the input Netty closes a connection that is to be read from again.
+        // After the end of input, Netty closes the connection if reading is enabled again.
         if (!closed && !endOfInput && peer.channel().isActive() && peer.channel().config().isAutoRead() != wanted) {
             peer.channel().config().setAutoRead(wanted);
         }
@@ -162,7 +162,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return bookedBytes;
     }
 
-    /** Not with CLIENT NO-EVICT, and not if it is a frontend, whose connection is not its alone. */
+    /** False with CLIENT NO-EVICT, and for a frontend, whose connection is shared by many clients. */
     @Override
     public boolean mayBeEvicted() {
         return !evicted && !session.noEvict() && !session.isFrontend();
@@ -176,7 +176,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         kill();
     }
 
-    // -- the end of a turn --------------------------------------------------------------------------------------
+    // -- end of an event loop iteration -------------------------------------------------------------------------
 
     @Override
     public void markDirty() {
@@ -186,7 +186,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         }
     }
 
-    /** The client has read: what was held up goes on. */
+    /** Resumes paused work after the client has read some output. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (!closed && peer.channel().isWritable()) {
@@ -215,7 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         answers.goOn();
         answers.flow().readAhead(input.aheadBytes());
         input.giveBack();
-        // Dirty again: the last of what was read ahead has only now become input.
+        // If dirty is set again, the last read-ahead chunk has only just been moved to the input queue.
         boolean done = closing || (endOfInput && !dirty && input.isDone());
         if (done && answers.unanswered() == 0) {
             closeNow();
@@ -246,14 +246,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         }
     }
 
-    /** Whether {@code timeout} closes it. As with Redis not who waits for something that others do. */
+    /** Returns whether {@code timeout} closes the connection. As in Redis, clients that wait for others are exempt. */
     private boolean isIdle(long nowNanos) {
         int timeoutSeconds = frontend.settings().timeoutSeconds();
         return timeoutSeconds > 0 && nowNanos - lastActiveNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)
                 && answers.unanswered() == 0 && !session.listens() && !session.monitors() && !session.isFrontend();
     }
 
-    /** Whether a client that is to go has left what it is still to get. */
+    /** Returns whether a closing client has exceeded its linger timeout. */
     private boolean isLeft(long nowNanos) {
         long since = Math.max(closingSinceNanos, lastActiveNanos);
         return nowNanos - since > (answers.isBlocked() ? BLOCKED_LINGER_NANOS : LINGER_NANOS);
@@ -267,25 +267,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         markDirty();
     }
 
-    /** Nothing more is read. */
+    /** Stops processing input. */
     void stopReading() {
         if (!closing) {
             closing = true;
-            // What it has said meanwhile is still to be heard.
+            // If reading was paused, unread input may remain to be drained.
             talksOn |= !peer.channel().config().isAutoRead();
             closingSinceNanos = System.nanoTime();
         }
     }
 
-    /** Closes the connection when what is to be sent was sent. */
+    /** Closes the connection after the buffered output has been sent. */
     void closeNow() {
         stopReading();
         answers.output().flushAndClose(this::end);
     }
 
     /**
-     * Everything was sent. While the client is still talking only our side ends: the system forgets what a client has
-     * not read when somebody closes a connection with something unheard in it.
+     * Called when all output is sent. If the client is still sending, only the output is shut down: closing a socket
+     * with unread input resets the connection, which discards replies that the client has not read.
      */
     private void end() {
         if (talksOn && !endOfInput && !tls && peer.channel() instanceof DuplexChannel channel) {
@@ -304,7 +304,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        // The client has said everything, but may still read the answers.
+        // The client has half-closed the connection and may still read replies.
         if (event instanceof ChannelInputShutdownEvent && !closed) {
             endOfInput = true;
             if (ended) {
@@ -314,7 +314,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         }
     }
 
-    /** Who has said everything does not wait: Redis takes the end of the input for the end of the client. */
+    /** Unblocks a client at the end of its input, which Redis treats as a disconnect. */
     private void waitNoMore() {
         if (endOfInput && answers.isBlocked()) {
             answers.unblock(Unblock.GONE, _ -> {});
@@ -344,18 +344,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // TLS wraps what it does not like.
+        // The TLS handler wraps its errors.
         Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        // The second comes from Netty when the client goes away while reading begins again.
+        // Netty throws the unchecked one if the client disconnects while reading is being resumed.
         if (reason instanceof IOException || reason instanceof UncheckedIOException) {
-            log.debug("client {} is gone: {}", peer, reason.getMessage());
+            log.debug("client {} disconnected: {}", peer, reason.getMessage());
         } else {
-            log.error("client {} is closed because of a bug", peer, cause);
+            log.error("closing client {} after an internal error", peer, cause);
         }
         var _ = ctx.close();
     }
 
-    // -- for others ---------------------------------------------------------------------------------------------
+    // -- accessors and callbacks --------------------------------------------------------------------------------
 
     @Override
     public ClientIdentity peer() {
@@ -397,7 +397,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return closing;
     }
 
-    /** The client says more than is taken from it. */
+    /** Records that the client sends input that will not be processed. */
     void talksOn() {
         talksOn = true;
     }
@@ -468,7 +468,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         });
     }
 
-    /** Who has lost the right to what it waits for is told so, and takes nothing from others any more. */
+    /**
+     * Unblocks a client with an error if it has lost the permission for its blocking command, so that it consumes no
+     * more data.
+     */
     private void waitOnlyIfAllowed() {
         Waiting command = answers.waitingFor();
         String denied = command == null ? null : AccessCheck.denied(this, command.entry(), command.args());
@@ -497,7 +500,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return answers.waitingFor();
     }
 
-    /** The client was answered: it is idle from now on. */
+    /** Restarts the idle timer after a reply. */
     void active() {
         lastActiveNanos = loop.turnNanos();
     }
@@ -506,7 +509,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return lastActiveNanos;
     }
 
-    /** About what this connection costs. */
+    /** The approximate memory usage of this connection. */
     long memoryBytes() {
         return FIXED_BYTES + (tls ? TLS_BYTES : 0) + input.capacity() + input.aheadBytes() + answers.output().bytes()
                 + execution.transactions().queuedBytes();

@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between TLS and a connection until the handshake is over; tells why one failed. Owned by the connection's
- * loop.
+ * A handler between TLS and the connection that logs handshake failures and is removed after the handshake. Owned by
+ * the connection's event loop.
  */
 final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(HandshakeWatch.class);
-    /** Of the last line told loudly: whoever scans ports is not to fill the log. */
+    /** The time of the last warning. Warnings are rate-limited so that port scans do not flood the log. */
     private static final AtomicLong TOLD_NANOS = new AtomicLong(System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
 
     @Override
@@ -30,7 +30,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
         super.userEventTriggered(ctx, event);
     }
 
-    /** What comes through without a handshake was sent in the clear, where that is allowed. */
+    /** Data that arrives without a handshake is plaintext, on a port that allows it. */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ctx.pipeline().remove(this);
@@ -50,9 +50,9 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // The handshake's own was told; any other ends the connection, too.
+        // A handshake failure has already been logged. Any other error also closes the connection.
         if (!(cause instanceof DecoderException)) {
-            log.debug("client {} is gone: {}", ctx.channel().remoteAddress(), cause.toString());
+            log.debug("client {} disconnected: {}", ctx.channel().remoteAddress(), cause.toString());
         }
         var _ = ctx.close();
     }

@@ -9,15 +9,16 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 
 /**
- * The numbers of a front's requests, here where they arrive: both sides count the replies since the group has taken the
- * link for a sender. Such a link is for one group. Owned by the connection's loop.
+ * The receiving side of a frontend's session, which assigns sequence numbers to its requests. Both sides count the
+ * replies since the group accepted the session. A link with a session serves a single group. Owned by the connection's
+ * event loop.
  */
 final class InboundSession {
     private long sender;
     private int group;
     private long begun;
 
-    /** Hears whether the group has agreed. */
+    /** Intercepts the reply that shows whether the group accepted the session. */
     private final class Opening extends ForwardingReplySink {
         private final long id;
         private final int by;
@@ -42,21 +43,24 @@ final class InboundSession {
     }
 
     /**
-     * Where the reply to a command for a group goes.
+     * Returns the sink for the reply to a command addressed to a group.
      *
-     * @param place of the reply among all of the connection
+     * @param place the position of the reply among all replies of the connection
      */
     ReplySink replies(ReplySink to, CommandEntry entry, Args args, int of, long place) {
         boolean opens = InternalCommand.SESSION.is(entry.name()) && SessionMessages.Verb.opens(args);
         return opens ? new Opening(to, args.number(3), of, place) : to;
     }
 
-    /** Whether requests to this group may come here: one that went elsewhere would have no number. */
+    /**
+     * Returns whether this link may carry requests for the group. A request for another group would have no sequence
+     * number.
+     */
     boolean isFor(int of) {
         return sender == 0 || of == group;
     }
 
-    /** Gives a request its number. */
+    /** Assigns the request its sequence number. */
     void count(Pending pending, long place) {
         if (sender != 0) {
             pending.sequence(sender, place - begun);

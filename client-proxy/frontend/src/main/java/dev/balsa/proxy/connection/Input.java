@@ -12,11 +12,12 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a client says. {@link RequestDispatcher} takes every complete request of a read; what has to wait stays
- * undecoded in the {@link ByteQueue} and nothing more is read until it can go on. Owned by the connection's loop.
+ * The input side of a connection. Every complete request of a read is passed to {@link RequestDispatcher}. A request
+ * that must wait stays undecoded in the {@link ByteQueue}, and reading pauses until it can proceed. Owned by the
+ * connection's event loop.
  */
 final class Input {
-    /** So much is read ahead of a blocking command. */
+    /** The maximum input to buffer while the client is in a blocking command. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
     private static final long ASK_AGAIN_MILLIS = 10;
 
@@ -29,11 +30,11 @@ final class Input {
     private final ReadAhead ahead;
     private final RequestMemory memory;
     private final RequestShare share;
-    /** What was read just now and is being executed without a stay in the queue. */
+    /** The number of bytes just read that are being executed directly, bypassing the queue. */
     private int inHand;
-    /** Whether the first request in the queue has to wait for earlier ones to be answered. */
+    /** True if the first request in the queue must wait for earlier ones to be answered. */
     private boolean mustWait;
-    /** Whether the queue may have complete requests that were not looked at, because something was to happen first. */
+    /** True if the queue may contain complete requests that were not decoded because execution was paused. */
     private boolean held;
 
     Input(Connection client, RequestDispatcher execution, Answers answers) {
@@ -48,7 +49,7 @@ final class Input {
         sessionChanged();
     }
 
-    /** Somebody has logged in, or nobody is any more: the narrower limits end or begin. */
+    /** Called after a login or logout, to lift or apply the stricter limits for unauthenticated clients. */
     void sessionChanged() {
         decoder.authenticated(client.session().authenticated());
     }
@@ -73,7 +74,7 @@ final class Input {
         }
     }
 
-    /** Executes what waits, as far as that is possible now. */
+    /** Executes as many buffered requests as possible. */
     void goOn() {
         mustWait = false;
         held = !queue.isEmpty() && stopped();
@@ -85,26 +86,26 @@ final class Input {
             queue.clear();
             ahead.clear();
         } else if (!ahead.isEmpty() && !mustWait && !stopped()) {
-            // A piece a turn: others want to be served, too.
+            // One chunk per event loop iteration, for fairness to other clients.
             ahead.moveTo(queue);
             client.markDirty();
         }
     }
 
-    /** Whether something waits that {@link #goOn} may execute. */
+    /** True if there is buffered input for {@link #goOn} to execute. */
     boolean waits() {
         return mustWait || !queue.isEmpty() || !ahead.isEmpty();
     }
 
-    /** Whether all that the client has said was executed, but for the beginning of a request. */
+    /** True if all input has been executed, except possibly an incomplete request. */
     boolean isDone() {
         return !mustWait && !held && ahead.isEmpty();
     }
 
-    /** Whether more is to be read now. */
+    /** True if more input should be read. */
     boolean wantsMore() {
         if (answers.isBlocked()) {
-            // While it waits for other clients it is to be seen whether the client is still there.
+            // Keep reading from a blocked client, to detect a disconnect.
             return queue.size() < READ_AHEAD_BYTES;
         }
         return !share.waits() && (!mustWait && !stopped() && ahead.isEmpty() || ahead.isWanted());
@@ -114,7 +115,7 @@ final class Input {
         return client.leaves() || execution.transactions().waits() || answers.full();
     }
 
-    /** Executes complete requests; returns the position of the first byte that is not done with. */
+    /** Executes complete requests and returns the position of the first unconsumed byte. */
     private int execute(byte[] array, int from, int to) {
         Args args = loop.args();
         int at = from;
@@ -131,7 +132,8 @@ final class Input {
             if (length > RequestShare.SHORT_MAX_BYTES) {
                 share.arrived();
                 if (at + length == to && !queue.isEmpty()) {
-                    // It lies in the queue, which lets the array go because nothing is behind it.
+                    // The request is the last one in the queue, so the queue will release the array instead of reusing
+                    // it.
                     args.lasting();
                 }
             }
@@ -148,28 +150,28 @@ final class Input {
         return at;
     }
 
-    /** The client says what is no request, or none that there is room for: it is told so, and goes. */
+    /** Rejects a malformed or oversized request with an error and closes the connection. */
     private void refuse(String error) {
         loop.stats().protocolErrors++;
         execution.answerError(Rejections.NOTHING, error);
         client.closeWhenAnswered();
     }
 
-    // -- memory for long requests -------------------------------------------------------------------------------
+    // -- memory for large requests ------------------------------------------------------------------------------
 
     /**
-     * A request is to have so many bytes, as far as is known: reads on if there is memory for it, else later. False
-     * if there never will be.
+     * Reserves memory for a request of the size known so far, or schedules a retry if none is available. Returns false
+     * if the request was rejected.
      */
     private boolean mayArrive(long bytes) {
         long max = longestBytes();
         if (bytes > max || share.isHopeless()) {
-            // It will go on sending this one.
+            // The client will keep sending the rest of this request.
             client.talksOn();
             share.end();
             refuse(bytes > max ? "ERR Protocol error: invalid bulk length: " + bytes
-                    + " bytes, and with this heap (-Xmx) a request may have " + max
-                    : "ERR others' long requests take all memory that there is for such (-Xmx): try again");
+                    + " bytes, but the heap size (-Xmx) limits a request to " + max
+                    : "ERR buffer for large requests is full; retry, or raise -Xmx");
             return false;
         }
         if (share.covers(Math.min(bytes + execution.transactions().queuedBytes(), max))) {
@@ -180,52 +182,52 @@ final class Input {
         return true;
     }
 
-    /** Whether a transaction has memory for a command of so many bytes; else it is decoded again later. */
+    /** Returns whether a transaction has memory for a command of this size. If not, it is decoded again later. */
     boolean mayQueue(long bytes) {
         return mayArrive(bytes) && !share.waits();
     }
 
-    /** No request may have more bytes. */
+    /** The maximum size of a request, in bytes. */
     long longestBytes() {
         return memory.longestBytes();
     }
 
-    /** Gives back memory that no request needs any more. */
+    /** Releases reserved memory that no request needs any more. */
     void giveBack() {
         if (!share.waits() && !queue.expectsMore() && (!answers.isAlone() || answers.isBlocked())) {
             share.keep(execution.transactions().queuedBytes());
         }
     }
 
-    /** Whether others wait for memory of a request that is the client's to go on with. */
+    /** True if other clients wait for memory held by a request whose progress depends on this client. */
     boolean keepsOthersWaiting() {
         boolean waitsForUs = answers.isAlone() || (mustWait || stopped()) && !answers.output().hasUnsent();
         return share.isWanted() && !waitsForUs;
     }
 
-    // -- figures ------------------------------------------------------------------------------------------------
+    // -- statistics ---------------------------------------------------------------------------------------------
 
-    /** Bytes that wait for their turn or have it, without those that were read ahead. */
+    /** The number of bytes that are queued or executing, excluding read-ahead. */
     int size() {
         return queue.size() + inHand;
     }
 
-    /** What {@link #size} is the used part of. */
+    /** The capacity of the buffer, of which {@link #size} bytes are used. */
     int capacity() {
         return queue.capacity();
     }
 
-    /** What requests take that were read before their turn. */
+    /** The memory used by requests that were read ahead. */
     long aheadBytes() {
         return ahead.bytes();
     }
 
-    /** Gives room back that is not used. */
+    /** Releases unused buffer space. */
     void trim() {
         queue.trim();
     }
 
-    /** The connection is closed. */
+    /** Called when the connection is closed. */
     void close() {
         share.end();
         queue.clear();

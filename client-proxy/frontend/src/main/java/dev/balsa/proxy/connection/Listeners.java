@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports of a node or proxy that clients connect to: in the clear, by TLS, and for cluster-aware clients. The one
- * for TLS is opened and closed by CONFIG SET, too. Thread-safe by its lock.
+ * The client ports of a node or proxy: plaintext, TLS, and the port for cluster-aware clients. CONFIG SET can also open
+ * and close the TLS port. Thread-safe (synchronized).
  */
 public final class Listeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -36,8 +36,8 @@ public final class Listeners implements AutoCloseable {
     private int tlsPort;
 
     /**
-     * @param bind addresses; {@code *} is every one; a leading minus: leave it out if it is not there
-     * @param tls the certificates; closed with the ports
+     * @param bind addresses; {@code *} means all; an address with a leading minus is skipped if it is unavailable
+     * @param tls the certificates; closed together with the ports
      */
     public Listeners(List<String> bind, Frontend frontend, EventLoopGroup loops, Tls tls) {
         this.bind = List.copyOf(bind);
@@ -47,10 +47,10 @@ public final class Listeners implements AutoCloseable {
     }
 
     /**
-     * Opens a port that stays.
+     * Opens a port that stays open until {@link #close}.
      *
-     * @param port 0: any free one; negative: none
-     * @param by null: in the clear
+     * @param port 0 for any free port, negative for none
+     * @param by null for plaintext
      */
     public synchronized void open(int port, Mode mode, Tls.@Nullable Accepting by) throws IOException {
         if (port >= 0) {
@@ -58,16 +58,16 @@ public final class Listeners implements AutoCloseable {
         }
     }
 
-    /** Opens a socket in the file system, which stays until {@link #close}. */
+    /** Opens a Unix domain socket, which stays open until {@link #close}. */
     public synchronized void open(SocketFile file) throws IOException {
         always.add(RespServer.listen(frontend, file, loops));
         socket = file.file();
     }
 
     /**
-     * Opens {@code port}, if there is one, and from then on another one when CONFIG SET says so.
+     * Opens {@code port}, if configured, and applies later changes by CONFIG SET.
      *
-     * @param alone whether nobody else knows the port
+     * @param alone true if no other member depends on the port
      */
     public synchronized void followPort(Settings settings, boolean alone) throws IOException {
         port = Integer.parseInt(settings.value("port"));
@@ -80,7 +80,7 @@ public final class Listeners implements AutoCloseable {
             return null;
         }
         if (!alone) {
-            return "the other members know this port: change it in the files of all nodes, and start them again";
+            return "other members use this port: change it in the configuration files of all nodes and restart them";
         }
         try {
             List<RespServer> opened = another == 0 ? List.of() : listen(another, Mode.PLAIN, null);
@@ -95,9 +95,9 @@ public final class Listeners implements AutoCloseable {
     }
 
     /**
-     * Opens {@code tls-port}, if there is one, and from then on does what CONFIG SET says of TLS.
+     * Opens {@code tls-port}, if configured, and applies later TLS changes by CONFIG SET.
      *
-     * @param links whether other processes of the cluster are spoken to by TLS
+     * @param links true if links to other processes of the cluster use TLS
      */
     public synchronized void follow(Settings settings, boolean links) throws IOException {
         tlsPort = Integer.parseInt(settings.value("tls-port"));
@@ -119,7 +119,7 @@ public final class Listeners implements AutoCloseable {
         try {
             tls.use(TlsConfig.of(values), links);
         } catch (IOException e) {
-            LOG.warn("TLS: {}", e.getMessage());
+            LOG.warn("cannot update the TLS configuration: {}", e.getMessage());
             return "Unable to update TLS configuration. Check server logs.";
         }
         if (port == tlsPort) {
@@ -176,7 +176,7 @@ public final class Listeners implements AutoCloseable {
                 Files.deleteIfExists(socket);
             }
         } catch (IOException e) {
-            LOG.debug("{} stays: {}", socket, e.toString());
+            LOG.debug("cannot delete socket file {}: {}", socket, e.toString());
         }
         close(encrypted);
         tls.close();

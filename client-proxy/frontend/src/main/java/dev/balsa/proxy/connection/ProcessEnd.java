@@ -4,28 +4,29 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a connection ends when its process is about to, and leads nothing any more. Stateless; on the connection's loop.
+ * Closes connections during a graceful shutdown, once the process leads no group. Stateless; runs on the connection's
+ * event loop.
  */
 final class ProcessEnd {
-    /** So long a frontend has sent nothing that has heard who leads now. */
+    /** A frontend that has been idle for this long is assumed to know the new leaders. */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final Set<String> NEVER_ANSWERED = Set.of("shutdown", "psync", "sync");
 
     private ProcessEnd() {}
 
-    /** Closes the connection if it is time to: between two replies. */
+    /** Closes the connection between two replies, if it can be closed yet. */
     static void closeIfIdle(Connection client) {
         if (client.closed() || client.leaves()) {
             return;
         }
         if (client.answers().isBlocked() || NEVER_ANSWERED.contains(client.lastCommand())) {
-            // None is owed an answer.
+            // No reply is owed to such a client.
             client.kill();
         } else if (!client.session().isFrontend()) {
             client.closeWhenAnswered();
         } else if (client.answers().unanswered() == 0 && System.nanoTime() - client.lastActiveNanos() > QUIET_NANOS) {
-            // Not before: clients of another process stand behind it, and lose their connections with a request that
-            // is on its way.
+            // Only when idle: the link serves another process's clients, which would be disconnected if their requests
+            // were in flight.
             client.closeNow();
         }
     }

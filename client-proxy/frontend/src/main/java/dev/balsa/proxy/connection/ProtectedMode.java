@@ -8,11 +8,11 @@ import io.netty.channel.ChannelFutureListener;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Protected mode: while the default user has no password, only this machine may connect. On the port for cluster-aware
- * clients nodes and proxies on other machines may, who say who they are before anything else. Stateless.
+ * Protected mode: while the default user has no password, only local clients may connect. The port for cluster-aware
+ * clients also accepts remote nodes and proxies, which must authenticate with their first command. Stateless.
  */
 final class ProtectedMode {
-    /** Redis' words. */
+    /** Redis' error text. */
     static final String DENIED =
             "DENIED Redis is running in protected mode because protected mode is enabled and no password is set "
             + "for the default user. In this mode connections are only accepted from the loopback interface. If you"
@@ -34,7 +34,7 @@ final class ProtectedMode {
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Whether a request is how another process of the cluster begins. */
+    /** Returns whether a request is the handshake of another process of the cluster. */
     static boolean isGreetingOfLink(Args args) {
         Credentials given = Credentials.of(args);
         return given != null && given.user().equals(LinkSecret.USER) && args.count() == given.passwordAt() + 1;

@@ -3,7 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import java.util.Arrays;
 
-/** What is to be known of the commands that wait for EXEC without asking for them. Owned by the connection's loop. */
+/** A summary of the commands queued for EXEC. Owned by the connection's event loop. */
 final class QueuedCommands {
     private int[] ofGroup = {};
     private int groupCount;
@@ -11,7 +11,7 @@ final class QueuedCommands {
     private boolean mayWrite;
     private boolean aborted;
 
-    /** A transaction may begin. */
+    /** Resets the summary for a new transaction. */
     void clear() {
         groupCount = 0;
         count = 0;
@@ -19,7 +19,7 @@ final class QueuedCommands {
         aborted = false;
     }
 
-    /** One was refused: EXEC will execute none, and Redis queues no more. */
+    /** Called when a command was rejected: EXEC will execute none, and Redis queues no further commands. */
     void abort() {
         aborted = true;
     }
@@ -42,17 +42,17 @@ final class QueuedCommands {
         }
     }
 
-    /** How many there are. Any thread. */
+    /** The number of queued commands. May be called on any thread. */
     int count() {
         return count;
     }
 
-    /** Whether one of them may change something. */
+    /** True if any queued command may write. */
     boolean mayWrite() {
         return mayWrite;
     }
 
-    /** The indexes of those that a group executes, in their order. */
+    /** The command table indexes of the queued commands that a group executes, in order. */
     int[] ofGroup() {
         return Arrays.copyOf(ofGroup, groupCount);
     }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which functions say that they only read. Groups know; they are asked when CLIENT PAUSE holds up what writes and a
- * client calls a function, and at no other time. Owned by the connection's loop.
+ * A cache of the functions flagged {@code no-writes}. It is fetched from a group only when a client calls a function
+ * while CLIENT PAUSE suspends writes. Owned by the connection's event loop.
  */
 final class ReadingFunctions implements ReplySink {
     private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -33,7 +33,7 @@ final class ReadingFunctions implements ReplySink {
         this.router = router;
     }
 
-    /** False also while the group is being asked; then the connection goes on by itself. */
+    /** Also returns false while the query is in flight; the connection resumes when the reply arrives. */
     boolean has(String name, int group) {
         if (names.contains(name) && System.nanoTime() - heardNanos < GOOD_NANOS) {
             return true;

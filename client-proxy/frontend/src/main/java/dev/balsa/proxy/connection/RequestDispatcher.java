@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a connection's requests to who serves them: the session, a transaction's queue, a group, several groups or the
- * administration. Owned by the connection's loop.
+ * Dispatches a connection's requests to the session, the transaction queue, one group, several groups or the
+ * administration backend. Owned by the connection's event loop.
  */
 final class RequestDispatcher implements Requests {
     private final Connection client;
@@ -49,15 +49,13 @@ final class RequestDispatcher implements Requests {
     private final Subscriptions subscriptions;
     private final ScriptCalls scripts;
     private CommandEntry lastEntry = Rejections.NOTHING;
-    /**
-     * Of the command in execution, when it came from a client of another process that wants to know its own changes.
-     */
+    /** The origin ID of the executing command, if it comes from a NOLOOP tracking client of another process. */
     private long origin;
     private final ReadingFunctions functions;
     private final QueuedCommands queue = new QueuedCommands();
     private final InboundSession numbers = new InboundSession();
     private volatile boolean postponed;
-    /** Where replies go while a command of a transaction is executed. */
+    /** The sink for replies while a command of a transaction executes. */
     private @Nullable ReplySink within;
 
     RequestDispatcher(Connection client, CrossGroupRouter crossGroup, Answers answers) {
@@ -75,9 +73,9 @@ final class RequestDispatcher implements Requests {
         this.subscriptions = new Subscriptions(client, this);
     }
 
-    /** False: it has to wait, and is decoded again later. */
+    /** Returns false if the request must wait; it is decoded again later. */
     boolean execute(Args args) {
-        // Most clients are usual ones, and what only concerns others is not asked for them.
+        // Fast path: most clients are in no special state and skip the related checks.
         boolean usual = session.isUsual();
         if (!usual && rejectIfProtected(args)) {
             return true;
@@ -127,7 +125,7 @@ final class RequestDispatcher implements Requests {
         return true;
     }
 
-    /** Tells a client so that is served only as another process of the cluster, and does not begin as one. */
+    /** In protected mode, rejects a remote client unless its first command is a cluster handshake. */
     private boolean rejectIfProtected(Args args) {
         String error = session.strangersError();
         if (error == null || ProtectedMode.isGreetingOfLink(args)) {
@@ -165,7 +163,7 @@ final class RequestDispatcher implements Requests {
         return done;
     }
 
-    /** What the frontend carries out itself. */
+    /** Executes a command that the frontend handles itself. */
     private boolean here(CommandEntry entry, Args args) {
         long from = loop.commandBegins();
         boolean done = switch (entry.kind()) {
@@ -260,7 +258,9 @@ final class RequestDispatcher implements Requests {
         return within != null;
     }
 
-    /** What a client of RESP2 may say that listens to channels: its replies can be told from messages. */
+    /**
+     * Returns whether a subscribed RESP2 client may send the command. Its reply must be distinguishable from a message.
+     */
     private static boolean servesListeners(CommandEntry entry) {
         return switch (entry.name()) {
             case "subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ssubscribe", "sunsubscribe", "ping", "quit",
@@ -272,13 +272,13 @@ final class RequestDispatcher implements Requests {
 
     // -- CLIENT PAUSE -------------------------------------------------------------------------------------------
 
-    /** Of EXEC, which was asked about already when it came. */
+    /** Returns whether EXEC must wait for the end of CLIENT PAUSE. It was already checked once on arrival. */
     @Override
     public boolean pauses(CommandEntry entry) {
         return isPaused(queue.mayWrite());
     }
 
-    /** Whether the command waits for the end of CLIENT PAUSE; then the connection goes on by itself. */
+    /** Returns whether the command must wait for the end of CLIENT PAUSE. If so, a retry is scheduled. */
     private boolean isPaused(CommandEntry entry, Args args) {
         return isPaused(frontend.pause().active() && mayWrite(entry, args));
     }
@@ -299,7 +299,7 @@ final class RequestDispatcher implements Requests {
         }
     }
 
-    /** Whether its next command waits for the end of CLIENT PAUSE. Any thread. */
+    /** True if the next command is waiting for the end of CLIENT PAUSE. May be called on any thread. */
     boolean isPostponed() {
         return postponed;
     }
@@ -310,7 +310,7 @@ final class RequestDispatcher implements Requests {
         }
         boolean writes = switch (entry.name()) {
             case "pfcount", "publish", "spublish" -> true;
-            // Texts of scripts are no data.
+            // Script sources do not count as data.
             case "script|flush", "script|load" -> false;
             default -> entry.spec().isWrite() || entry.spec().has(CommandFlag.MAY_REPLICATE);
         };
@@ -328,7 +328,7 @@ final class RequestDispatcher implements Requests {
         return scripts.mayGo(entry, args, group) && scripts.reading(entry, args) != null;
     }
 
-    /** The connection is closed. */
+    /** Called when the connection is closed. */
     void close() {
         transactions.close();
         subscriptions.end();
@@ -389,7 +389,7 @@ final class RequestDispatcher implements Requests {
         Args inner = GroupEnvelope.inner(args);
         CommandEntry entry = frontend.commands().find(inner);
         int group = GroupEnvelope.group(args);
-        // Only fronts, and users who may everything, come so far: Access sees to that.
+        // AccessCheck lets only frontends and unrestricted users get here.
         String refusal = group < 0 ? "ERR invalid group id"
                 : Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
         if (refusal != null || entry == null) {
@@ -414,7 +414,7 @@ final class RequestDispatcher implements Requests {
         }
         boolean waits = entry.spec().mayWait(args);
         boolean isLong = LongCommands.isOne(entry.spec(), args);
-        // It may go another way than the requests before it, and so overtake them.
+        // The request may take a different path than earlier requests and overtake them.
         if (submissions.mustWait(entry, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
@@ -422,7 +422,7 @@ final class RequestDispatcher implements Requests {
         if (entry.runsScript()) {
             pending.script(scripts.takeSent());
             if (!frontend.monitors().none()) {
-                // Ahead of what it calls.
+                // Publish the script before the commands that it calls.
                 frontend.monitors().publish(client, entry, args, session.database());
             }
         }
@@ -438,7 +438,7 @@ final class RequestDispatcher implements Requests {
         return true;
     }
 
-    /** Whatever has a sink of its own is of a transaction. */
+    /** A request with its own sink belongs to a transaction. */
     private ReplySink counted(CommandEntry entry, ReplySink sink) {
         return sink != answers && TransactionReplies.areOf(entry)
                 ? new TransactionReplies(sink, loop, queue.ofGroup()) : sink;
@@ -521,7 +521,7 @@ final class RequestDispatcher implements Requests {
     @Override
     public void answer(CommandEntry entry, Consumer<RespWriter> write) {
         boolean queued = within == null && !session.isUsual() && transactions.queues(entry);
-        // What is only queued is counted when it is executed.
+        // A queued command is counted when it is executed.
         Pending pending = take(queued ? Rejections.NOTHING : entry);
         if (within == null) {
             answers.awaitOwn(pending);

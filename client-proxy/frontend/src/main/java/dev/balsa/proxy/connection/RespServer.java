@@ -28,15 +28,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listening port. Thread-safe: {@link #close} may be called from anywhere. */
+/** A listening port. Thread-safe: {@link #close} may be called on any thread. */
 public final class RespServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RespServer.class);
     private static final String TOO_MANY = "ERR max number of clients reached";
-    /** Beyond maxclients, for other processes of the cluster: clients here must not keep out those that are there. */
+    /**
+     * Connections allowed beyond maxclients for other processes of the cluster, so that local clients cannot lock out
+     * theirs.
+     */
     private static final int LINKS_KEPT = 128;
     /**
-     * New connections in one turn of the loop. Left to itself, Netty's epoll takes one: it guesses that no more are
-     * there. A loop with many clients has few turns, and who finds the system's queue full waits for a second.
+     * The maximum number of connections accepted per event loop iteration. By default Netty's epoll transport accepts
+     * one and assumes that no more are pending. A loop with many clients iterates rarely, and a client that finds the
+     * accept queue full waits for a second.
      */
     private static final int ACCEPTED_MAX = 256;
     private static final int CLOSE_SECONDS = 5;
@@ -50,8 +54,8 @@ public final class RespServer implements AutoCloseable {
     /**
      * Listens on an address.
      *
-     * @param port 0 = any free one, see {@link #port()}
-     * @param loops for this port and its connections; shared with others, closed by the caller. Epoll or NIO
+     * @param port 0 = any free port, see {@link #port()}
+     * @param loops event loops (epoll or NIO) for this port and its connections; shared, closed by the caller
      * @throws IOException if the address cannot be bound; the message names it
      */
     public static RespServer listen(Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops)
@@ -60,9 +64,9 @@ public final class RespServer implements AutoCloseable {
     }
 
     /**
-     * As {@link #listen(Frontend, Mode, InetSocketAddress, EventLoopGroup)}.
+     * Like {@link #listen(Frontend, Mode, InetSocketAddress, EventLoopGroup)}.
      *
-     * @param tls null: in the clear
+     * @param tls null for plaintext
      */
     public static RespServer listen(
             Frontend frontend, Mode mode, InetSocketAddress address, EventLoopGroup loops, Tls.@Nullable Accepting tls)
@@ -79,7 +83,11 @@ public final class RespServer implements AutoCloseable {
         return new RespServer(bound.channel());
     }
 
-    /** Listens on a socket in the file system. @throws IOException if that cannot be; the message names it */
+    /**
+     * Listens on a Unix domain socket.
+     *
+     * @throws IOException if the socket cannot be bound; the message names it
+     */
     static RespServer listen(Frontend frontend, SocketFile socket, EventLoopGroup loops) throws IOException {
         IoTransport transport = IoTransport.of(loops);
         try {
@@ -116,14 +124,14 @@ public final class RespServer implements AutoCloseable {
     }
 
     /**
-     * Serves a client that has come by another way. Whatever stands in its pipeline takes and gives bytes of RESP. On
-     * the client's loop.
+     * Serves a client that connected through another transport. The handlers in its pipeline must exchange RESP bytes.
+     * Must be called on the client's event loop.
      */
     public static void join(Frontend frontend, Channel client) {
         accept(frontend, Mode.PLAIN, client, null, "");
     }
 
-    /** @param file of the socket; empty: it is a port */
+    /** @param file the path of the Unix domain socket; empty for a TCP port */
     private static void accept(Frontend frontend, Mode mode, Channel client, Tls.@Nullable Accepting tls, String file) {
         frontend.stats().connectionReceived();
         int max = frontend.settings().maxclients();
@@ -132,7 +140,7 @@ public final class RespServer implements AutoCloseable {
             frontend.stats().connectionRejected();
             log.debug("refusing {}: maxclients is reached", client.remoteAddress());
             if (tls != null) {
-                // No handshake was made, so nothing can be said; as with Redis.
+                // No error can be sent before the TLS handshake; Redis behaves the same.
                 var _ = client.close();
                 return;
             }
@@ -164,7 +172,7 @@ public final class RespServer implements AutoCloseable {
         client.pipeline().addLast(connection);
     }
 
-    /** Event loops as this machine has them. */
+    /** Creates event loops with the best transport available on this machine. */
     public static EventLoopGroup newLoops(int threads) {
         return newLoops(threads, IoTransport.named("auto"));
     }
@@ -173,7 +181,10 @@ public final class RespServer implements AutoCloseable {
         return new MultiThreadIoEventLoopGroup(threads, new DeepThreads("balsa-io"), transport.handler());
     }
 
-    /** Loops run scripts, which may call libraries that call them back: memory is taken as a stack gets deep. */
+    /**
+     * Creates threads with large stacks. Event loops run scripts, which may recurse through library callbacks. Stack
+     * memory is committed only as it is used.
+     */
     private static final class DeepThreads extends DefaultThreadFactory {
         private static final long STACK_BYTES = 16L << 20;
 
@@ -187,12 +198,12 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** The port that it listens on. */
+    /** The listening port. */
     public int port() {
         return ((InetSocketAddress) channel.localAddress()).getPort();
     }
 
-    /** Listens no more; connections stay, see {@link ClientRegistry#closeAll}. */
+    /** Stops listening. Existing connections stay open; see {@link ClientRegistry#closeAll}. */
     @Override
     public void close() {
         Future<?> closed = channel.close();

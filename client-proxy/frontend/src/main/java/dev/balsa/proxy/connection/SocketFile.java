@@ -20,15 +20,15 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A socket in the file system, for clients of this machine ({@code unixsocket}). Immutable.
+ * A Unix domain socket for local clients ({@code unixsocket}). Immutable.
  *
- * @param rights as chmod has them; 0: as the system gives them
- * @param group that it belongs to; empty: that of this process
+ * @param rights the file mode, as for chmod; 0 for the system default
+ * @param group the owning group; empty for the group of this process
  */
 public record SocketFile(Path file, int rights, String group) {
     private static final int OCTAL = 8;
 
-    /** @param values of the directives */
+    /** @param values looks up the value of a directive */
     public static SocketFile of(Path file, UnaryOperator<String> values) {
         return new SocketFile(file, Integer.parseInt(values.apply("unixsocketperm"), OCTAL),
                 values.apply("unixsocketgroup"));
@@ -46,17 +46,17 @@ public record SocketFile(Path file, int rights, String group) {
         return transport == IoTransport.NIO ? UnixDomainSocketAddress.of(file) : new DomainSocketAddress(file.toFile());
     }
 
-    /** Takes away what a process left that was killed; nobody can listen there otherwise. */
+    /** Deletes a stale socket file left by a killed process, which would prevent binding. */
     void clear() throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).isOther()) {
-                throw new IOException("it is there already, and is no socket");
+                throw new IOException("the file exists and is not a socket");
             }
             Files.delete(file);
         }
     }
 
-    /** Lets those connect who may. */
+    /** Sets the group and permissions of the socket file. */
     void open() throws IOException {
         if (!group.isEmpty()) {
             Files.getFileAttributeView(file, PosixFileAttributeView.class).setGroup(
@@ -65,7 +65,7 @@ public record SocketFile(Path file, int rights, String group) {
         if (rights != 0) {
             Set<PosixFilePermission> all = EnumSet.noneOf(PosixFilePermission.class);
             for (PosixFilePermission right : PosixFilePermission.values()) {
-                // They begin with the highest bit, reading for the owner.
+                // The enum constants start with the highest bit, owner read.
                 if ((rights & 0400 >> right.ordinal()) != 0) {
                     all.add(right);
                 }
@@ -74,7 +74,7 @@ public record SocketFile(Path file, int rights, String group) {
         }
     }
 
-    /** As CLIENT LIST shows it. */
+    /** The address as CLIENT LIST shows it. */
     String shown() {
         return file + ":0";
     }

@@ -9,21 +9,21 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 
 /**
- * Counts the commands that a group has carried out as one transaction, each by its own name. Their time is known only
- * as a whole: each has the same part of it. Used once.
+ * Records per-command statistics for a transaction that a group executed. Only the total time is known, so it is
+ * divided evenly among the commands. Single use.
  */
 final class TransactionReplies extends ForwardingReplySink {
     private final LoopState loop;
     private final int[] commands;
 
-    /** @param commands their indexes, in their order */
+    /** @param commands their command table indexes, in order */
     TransactionReplies(ReplySink to, LoopState loop, int[] commands) {
         super(to);
         this.loop = loop;
         this.commands = commands;
     }
 
-    /** Whether the request is a transaction as a group gets it. */
+    /** Returns whether the request is a transaction in the internal form that a group receives. */
     static boolean areOf(CommandEntry entry) {
         return InternalCommand.isExec(entry.name());
     }
@@ -44,7 +44,7 @@ final class TransactionReplies extends ForwardingReplySink {
         }
         at += 2;
         if (replies != commands.length) {
-            // One was denied when EXEC came: which, only the queue knows.
+            // A command was denied at EXEC time, and only the queue knows which.
             return;
         }
         RespReplyDecoder decoder = new RespReplyDecoder();

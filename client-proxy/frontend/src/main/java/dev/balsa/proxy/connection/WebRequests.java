@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a browser sends that some web page has talked into it: what stands behind the head of such a request would be
- * taken for commands. As with Redis it is cut off at its first line that gives it away. Thread-safe.
+ * Defense against cross-protocol scripting: a web page can make a browser send an HTTP request whose body would be
+ * executed as commands. As in Redis, the connection is closed at the first line that identifies HTTP. Thread-safe.
  */
 final class WebRequests {
     private static final Logger log = LoggerFactory.getLogger(WebRequests.class);
@@ -18,18 +18,18 @@ final class WebRequests {
 
     private WebRequests() {}
 
-    /** Whether a line that is no command is one of a request of HTTP. */
+    /** Returns whether an unknown command is a line of an HTTP request. */
     static boolean isOne(Args args) {
         return args.is(0, "POST") || args.is(0, "HOST:");
     }
 
-    /** Says so in the log, once a minute at most. */
+    /** Logs a warning, at most once a minute. */
     static void warn(ClientIdentity from) {
         long now = System.nanoTime();
         long said = saidNanos.get();
         if (now - said >= SILENCE_NANOS && saidNanos.compareAndSet(said, now)) {
-            log.warn("client {} is cut off: it speaks HTTP, as a browser does on behalf of a web page that tries to"
-                    + " have commands executed", from);
+            log.warn("closing client {}: it sent an HTTP request, possibly a cross-protocol scripting attack from a"
+                    + " web page", from);
         }
     }
 }

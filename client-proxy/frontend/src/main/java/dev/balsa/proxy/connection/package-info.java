@@ -1,4 +1,4 @@
-/** Ports and the connections to them: what clients say is read, brought to who serves it, and answered. */
+/** Ports and client connections: reading requests, dispatching them and writing replies. */
 @NullMarked
 package dev.balsa.proxy.connection;
 

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client waits for keys of several groups: each group tells when it has something, and gives nothing away. Then the
- * command runs again, and waits on if others were faster. Owned by an event loop.
+ * Blocks a client on keys of several groups. Each group replies when it has data, without consuming it. The command
+ * then runs again, and blocks again if other clients were faster. Owned by an event loop.
  */
 final class AwaitedKeys implements Backend, ReplySink {
     private static final long PAUSE_MILLIS = 10;
@@ -38,12 +38,12 @@ final class AwaitedKeys implements Backend, ReplySink {
         this.again = again;
     }
 
-    /** When a timeout that begins now is over; 0: never. */
+    /** Returns the deadline of a timeout that starts now, or 0 for no timeout. */
     static long untilNanos(double seconds) {
         return seconds == 0 ? 0 : System.nanoTime() + (long) (Math.clamp(seconds, 0, 1e9) * 1e9) | 1;
     }
 
-    /** @param questions for each group a read that is answered when there is something */
+    /** @param questions for each group, a blocking read that returns when data is available */
     void start(Map<Integer, List<byte[]>> questions, long untilNanos) {
         whole.servedBy(this);
         whole.waits();
@@ -70,7 +70,7 @@ final class AwaitedKeys implements Backend, ReplySink {
         });
     }
 
-    /** Nobody waits here any more. */
+    /** Ends the wait and cancels the outstanding reads. */
     private void end(Runnable then) {
         if (ended) {
             return;
@@ -93,7 +93,7 @@ final class AwaitedKeys implements Backend, ReplySink {
         });
     }
 
-    /** Nothing is taken for a client that has left meanwhile. */
+    /** Nothing is consumed for a client that has been unblocked or has disconnected in the meantime. */
     private void runAgain() {
         if (whole.unblocked() == null) {
             again.run();
@@ -104,7 +104,7 @@ final class AwaitedKeys implements Backend, ReplySink {
 
     @Override
     public void submit(Request request, Args args) {
-        throw new IllegalStateException("nothing is submitted to who waits");
+        throw new IllegalStateException("AwaitedKeys does not accept requests");
     }
 
     @Override

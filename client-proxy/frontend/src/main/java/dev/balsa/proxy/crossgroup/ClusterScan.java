@@ -12,10 +12,10 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One SCAN over several groups. A cursor names a slot and so a group: slots are gone through in their order, and
- * whoever has the next ones is asked, within the same call until there are as many keys as COUNT wants. So a small or
- * empty cluster is scanned in one call, no call costs more than one page of each group, and slots that move meanwhile
- * are not missed. Owned by an event loop.
+ * One SCAN call over several groups. A cursor encodes a slot and thereby a group. Slots are scanned in order, and the
+ * owner of the next slots is queried within the same call until COUNT keys are found. A small or empty cluster is
+ * therefore scanned in one call, no call costs more than one page per group, and slots that migrate during the scan are
+ * not missed. Owned by an event loop.
  */
 final class ClusterScan {
     private static final long COUNT_DEFAULT = 10;
@@ -28,7 +28,7 @@ final class ClusterScan {
     private final long wanted;
     private long found;
 
-    /** @param groups that are asked; at least one */
+    /** @param groups the groups to scan; at least one */
     ClusterScan(Router router, Pending whole, int[] groups, Args args) {
         this.router = router;
         this.whole = whole;
@@ -41,7 +41,7 @@ final class ClusterScan {
         goOn(number(args, 1, 0), true);
     }
 
-    /** Asks whoever has the slots from this cursor on, or answers if nobody has any. */
+    /** Queries the owner of the slots from this cursor on, or replies if no slots remain. */
     private void goOn(long cursor, boolean first) {
         int from = Slots.ofCursor(cursor);
         int slot = asked(from);
@@ -54,11 +54,11 @@ final class ClusterScan {
         while (end < Slots.COUNT && router.slots().groupOf(end) == group) {
             end++;
         }
-        // What a client sent may be no cursor at all: the group complains.
+        // The client's cursor is forwarded unchanged, so that the group rejects an invalid one.
         ask(group, end, first && slot == from ? args : from(slot == from ? cursor : (long) slot << Slots.CURSOR_SHIFT));
     }
 
-    /** The first slot from this one on that is asked for. */
+    /** Returns the first slot at or after {@code from} that belongs to a scanned group. */
     private int asked(int from) {
         int slot = from;
         while (slot < Slots.COUNT && !isAsked(router.slots().groupOf(slot))) {
@@ -85,7 +85,7 @@ final class ClusterScan {
         return Args.of(words);
     }
 
-    /** @param end the first slot behind those that the group is asked for */
+    /** @param end the exclusive end of the slot range that the group is queried for */
     private void ask(int group, int end, Args request) {
         new GroupRequests(router, whole) {
             @Override
@@ -138,13 +138,13 @@ final class ClusterScan {
         return count;
     }
 
-    /** {@code otherwise} for what is no number: the group that gets it complains. */
+    /** Returns {@code otherwise} if the argument is not a number; the group then reports the error. */
     private static long number(Args args, int i, long otherwise) {
         if (i >= args.count() || args.length(i) > 21) {
             return otherwise;
         }
         try {
-            return new BigInteger(args.text(i)).longValue(); // As C reads a cursor: -1 is the highest.
+            return new BigInteger(args.text(i)).longValue(); // Like C's strtoul: -1 is the highest cursor.
         } catch (NumberFormatException _) {
             return otherwise;
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** BLPOP, BZPOPMIN, BLMOVE and their like, with keys of several groups. Owned by an event loop. */
+/** BLPOP, BZPOPMIN, BLMOVE and similar commands with keys of several groups. Owned by an event loop. */
 final class CrossGroupPop extends GroupByGroup {
     private final Consumer<Consumer<byte[]>> transaction;
     private final String name;
@@ -34,7 +34,7 @@ final class CrossGroupPop extends GroupByGroup {
         untilNanos = AwaitedKeys.untilNanos(seconds(args.text(counted ? 1 : args.count() - 1)));
     }
 
-    /** The first group that is asked complains if it is no number. */
+    /** If the timeout is not a number, the group that is queried first reports the error. */
     private static double seconds(String text) {
         try {
             return Double.parseDouble(text);

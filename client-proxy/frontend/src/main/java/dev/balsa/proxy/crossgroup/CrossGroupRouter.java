@@ -21,9 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Chooses how a command runs that no single group serves. Each event loop has one for each mode. */
+/** Chooses how to execute a command that no single group serves. Each event loop has one instance per mode. */
 public final class CrossGroupRouter {
-    /** How long commands are split without trying a transaction after a group has refused one. */
+    /** The time for which commands are split without trying a transaction after a group has refused one. */
     private static final long UNSUPPORTED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Router router;
@@ -41,13 +41,13 @@ public final class CrossGroupRouter {
         return router;
     }
 
-    /** Whether a command that no single group serves is to be {@link Router#split}. */
+    /** Returns whether a command that no single group serves should go through {@link Router#split}. */
     public boolean isSplit(CommandEntry entry, int target, Args args) {
         return target == Router.SEVERAL && entry.kind() == CommandEntry.Kind.SPLIT && router.mode() == Mode.PLAIN
                 && !staysWhole(entry, args);
     }
 
-    /** Whether a command that each group could do its part of is atomic instead. */
+    /** Returns whether a command that could be split by group runs atomically instead. */
     private boolean staysWhole(CommandEntry entry, Args args) {
         boolean wanted = entry.name().equals("mset") ? args.count() % 2 == 1 : router.limits().splitsNothing()
                 && (entry.kind() == CommandEntry.Kind.SPLIT || entry.name().startsWith("flush"));
@@ -67,12 +67,13 @@ public final class CrossGroupRouter {
             return;
         }
         switch (pending.entry().kind()) {
-            // A cluster-aware client splits itself: it knows where the parts belong.
+            // A cluster-aware client knows the slot owners and splits its commands itself.
             case SPLIT, KEYED -> router.fail(pending, crossSlot(pending.entry(), args));
             case ANY_GROUP -> router.submit(pending.target(router.anyGroup(router.slots()), SlotMap.NONE), args);
             case ALL_GROUPS -> new EveryGroup(router, pending).start(groupsInView(), args);
             case ONLY_GROUP -> router.fail(pending, "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
-                    + " is not supported: the databases are spread over several groups, which do not change together");
+                    + " is not supported: the databases are spread over several groups, which cannot be changed"
+                    + " atomically");
             case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB -> {
                 pending.servedBy(admin);
                 admin.submit(pending, args);
@@ -89,8 +90,8 @@ public final class CrossGroupRouter {
     }
 
     /**
-     * The groups that a keyless command is about: all of them for plain clients, those led here for cluster-aware
-     * ones.
+     * The groups that a keyless command covers: all for non-cluster clients, those led by this node for cluster-aware
+     * clients.
      */
     private int[] groupsInView() {
         SlotMap slots = router.slots();
@@ -114,7 +115,7 @@ public final class CrossGroupRouter {
         }
     }
 
-    /** Passes the reply of a commit to {@code committed}, and answers the client in every other case. */
+    /** Passes the reply of a commit to {@code committed}, and replies to the client in every other case. */
     private void runTransaction(Pending pending, Args args, Consumer<byte[]> committed) {
         CrossGroupCommand command = new CrossGroupCommand(router.commands(), pending.database(), args);
         coordinator.run(new RoutedClient(router, pending), command, result -> {

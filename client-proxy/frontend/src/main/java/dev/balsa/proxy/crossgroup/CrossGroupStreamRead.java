@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /*
- *     1  each group says what is wrong with its part, or behind which ids it would read      BALSA XFROM
+ *     1  each group validates its part and returns the IDs after which it would read      BALSA XFROM
  *     2  each group reads its streams
- *     3  if none had anything, each tells when there are entries behind those ids; then again
+ *     3  if all were empty, each group signals when it has entries after those IDs; then repeat
  */
 
 /** XREAD and XREADGROUP with streams of several groups. Owned by an event loop. */
 final class CrossGroupStreamRead extends GroupByGroup {
-    /** After so long a consumer looks whether its group is still there, and where it stands. */
+    /** The interval at which a blocked consumer rechecks that its consumer group exists, and its position. */
     private static final int LOOK_MILLIS = 1_000;
 
     private final StreamRead layout;
@@ -47,7 +47,8 @@ final class CrossGroupStreamRead extends GroupByGroup {
         if (layout.streams() == 0) {
             withoutWaiting(router.slots().groupOf(0), words(0, args.count()), this::answer);
         } else if (layout.hasFeed(args)) {
-            router.fail(whole, "ERR a feed is read alone: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
+            router.fail(whole,
+                    "ERR a feed must be the only stream in the command: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
         } else {
             if (consumes) {
                 ids.clear();
@@ -70,7 +71,8 @@ final class CrossGroupStreamRead extends GroupByGroup {
                 ids.addAll(ReplyBytes.bulks(reply, 0));
             }
             if (run.to() - run.from() == layout.streams()) {
-                // One group has all: it goes the usual way, with ids that mean the same to the next leader.
+                // All streams are in one group: route the command normally, with IDs that stay valid at the next
+                // leader.
                 whole.notExecuted(new Refusal.Migrating(Slots.slot(args, run.from())),
                         RequestBytes.request(part(run, found)));
             } else if (found) {
@@ -81,7 +83,7 @@ final class CrossGroupStreamRead extends GroupByGroup {
         });
     }
 
-    /** The command for some of its streams. */
+    /** Builds the command for a subset of its streams. */
     private List<byte[]> part(Run run, boolean withFoundIds) {
         List<byte[]> command = words(0, layout.keysAt());
         command.addAll(words(run.from(), run.to()));
@@ -111,7 +113,7 @@ final class CrossGroupStreamRead extends GroupByGroup {
         });
     }
 
-    /** What was only read is read again. */
+    /** Entries that were read but not consumed are discarded and read again. */
     @Override
     boolean answersWithTaken() {
         if (consumes && served > 0) {

@@ -27,7 +27,7 @@ final class EveryGroup {
         this.whole = whole;
     }
 
-    /** Answers the command for these groups, which are in the order of their first slots. */
+    /** Executes the command on these groups, which are ordered by their first slots, and replies. */
     void start(int[] groups, Args args) {
         if (groups.length == 0) {
             nothingHere();
@@ -60,7 +60,7 @@ final class EveryGroup {
         return entry.name().equals("script|kill") || entry.name().equals("function|kill");
     }
 
-    /** A cluster-aware client asks a node that leads no group. */
+    /** Replies to a cluster-aware client on a node that leads no group. */
     private void nothingHere() {
         if (isKill(whole.entry())) {
             router.fail(whole, NOT_BUSY);
@@ -112,12 +112,12 @@ final class EveryGroup {
         answer(out);
     }
 
-    /** SCRIPT SHOW, of a group that does not have the script. */
+    /** Returns whether the reply is NOSCRIPT, which SCRIPT SHOW gets from a group that lacks the script. */
     private static boolean isUnknownScript(byte[] reply) {
         return reply.length > 3 && reply[1] == 'N' && reply[2] == 'O' && reply[3] == 'S';
     }
 
-    /** One group that has ended its script is enough; else what one says that runs any; else that none does. */
+    /** Prefers the reply of a group that killed its script, then that of a group that runs one, then NOTBUSY. */
     private static void killed(byte[][] replies, RespWriter out) {
         byte[] said = replies[0];
         for (byte[] reply : replies) {
@@ -127,13 +127,13 @@ final class EveryGroup {
         out.raw(said, 0, said.length);
     }
 
-    /** FUNCTION STATS: whether nil stands behind the first name. */
+    /** Returns whether the first field of a FUNCTION STATS reply is not nil. */
     private static boolean reportsRunningScript(byte[] reply) {
         int value = ReplyBytes.elementEnd(reply, ReplyBytes.lineEnd(reply, 0));
         return reply[value] != '_' && reply[value + 1] != '-';
     }
 
-    /** A script that one group knows runs whatever its keys are. */
+    /** A script exists if any group has it, because it then runs with any keys. */
     private static void existsSomewhere(byte[][] replies, RespWriter out) {
         int[] at = new int[replies.length];
         for (int i = 0; i < at.length; i++) {
@@ -151,7 +151,7 @@ final class EveryGroup {
         }
     }
 
-    // -- RANDOMKEY: groups count by how many keys they have -----------------------------------------------------
+    // -- RANDOMKEY: groups are weighted by their number of keys -------------------------------------------------
 
     private void randomKey(int[] groups, Args args) {
         Args sizeRequest = Args.of("DBSIZE");

@@ -17,11 +17,15 @@ import java.util.function.Consumer;
 /*
  *     BALSA HELD to each group ─► the command to each group ─► BALSA HELD to each group
  *
- * Keys that change their group between two parts of the command would be met twice, or not at all. If the groups have
- * each slot once before it, and say the same behind it, none has. Otherwise it begins anew.
+ * Keys that migrate between two parts of the command would be visited twice or not at all. None has migrated if the
+ * groups own each slot exactly once before the command and report the same ownership after it. Otherwise the command is
+ * restarted.
  */
 
-/** DBSIZE, KEYS, FLUSHDB and FLUSHALL of a plain client, which meet each slot once. Used once, on an event loop. */
+/**
+ * DBSIZE, KEYS, FLUSHDB and FLUSHALL for a non-cluster client, which must visit each slot exactly once. Single use, on
+ * an event loop.
+ */
 final class EverySlot {
     private static final long AGAIN_MILLIS = 5;
 
@@ -31,7 +35,7 @@ final class EverySlot {
     private final Consumer<byte[][]> answer;
     private final long deadlineNanos;
 
-    /** @param answer called with the replies of the groups, unless the client has got an error */
+    /** @param answer called with the replies of the groups, unless the client has received an error */
     EverySlot(Router router, Pending whole, Args args, Consumer<byte[][]> answer) {
         this.router = router;
         this.whole = whole;
@@ -40,12 +44,12 @@ final class EverySlot {
         this.deadlineNanos = router.deadlineNanos();
     }
 
-    /** @param groups those that are known to have slots */
+    /** @param groups the groups that are known to own slots */
     void start(int[] groups) {
         Args question = InternalCommand.OWNED_SLOTS.args();
         CommandEntry held = router.commands().find(question);
         if (held == null) {
-            // The nodes are of a version whose slots stay where they are.
+            // The nodes run a release without slot migration.
             ask(whole.entry(), groups, args, answer);
             return;
         }
@@ -68,7 +72,7 @@ final class EverySlot {
         new GroupRequests(router, whole) {
             @Override
             protected boolean isFailure(byte[] reply) {
-                // An older version does not know the question.
+                // An older release does not know the query.
                 return super.isFailure(reply) && (Router.visitsEverySlot(entry)
                         || !ReplyBytes.errorLine(reply).startsWith("ERR"));
             }
@@ -80,7 +84,10 @@ final class EverySlot {
         }.submit(entry, groups, request);
     }
 
-    /** How many the groups have. Of one whose slots have never moved the map says it. */
+    /**
+     * Returns the total number of slots that the groups own. The map supplies it for a group whose slots have never
+     * migrated.
+     */
     private long slots(int[] groups, byte[][] held) {
         long sum = 0;
         for (int i = 0; i < groups.length; i++) {
@@ -96,10 +103,10 @@ final class EverySlot {
 
     private void again() {
         if (System.nanoTime() - deadlineNanos >= 0) {
-            router.fail(whole, "TRYAGAIN slots are changing their group");
+            router.fail(whole, "TRYAGAIN slots are migrating between groups");
             return;
         }
-        // Also those that have got their first slots meanwhile.
+        // Include groups that have received their first slots in the meantime.
         var _ = whole.loop().schedule(
                 () -> start(router.map().groups().stream().mapToInt(ClusterMap.Group::id).toArray()),
                 AGAIN_MILLIS, TimeUnit.MILLISECONDS);

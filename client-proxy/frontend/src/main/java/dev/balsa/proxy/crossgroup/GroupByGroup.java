@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A command that goes to one group after the other, each with its keys, and may then wait for all. No value leaves its
- * group, so queues and streams may be of any size. Owned by an event loop.
+ * A command that visits its groups one at a time, each with its own keys, and may then block on all of them. No value
+ * leaves its group, so lists and streams may be of any size. Owned by an event loop.
  */
 abstract class GroupByGroup {
     private static final int PAUSE_MILLIS = 2;
@@ -27,20 +27,20 @@ abstract class GroupByGroup {
     final Args args;
     private long movingUntilNanos;
 
-    /** Keys of one group that stand side by side. */
+    /** Adjacent keys that belong to one group. */
     record Run(int group, int from, int to) {}
 
-    /** @param args kept */
+    /** @param args retained, not copied */
     GroupByGroup(Router router, Pending whole, Args args) {
         this.router = router;
         this.whole = whole;
         this.args = args;
     }
 
-    /** Begins with the first key; called again after waiting, and when slots have moved. */
+    /** Starts with the first key. Called again after blocking and after a slot migration. */
     abstract void start();
 
-    /** Answers with what has been taken so far, which must not be lost for a later failure; false: that is nothing. */
+    /** Replies with the data consumed so far, which a later failure must not lose. Returns false if there is none. */
     boolean answersWithTaken() {
         return false;
     }
@@ -67,7 +67,7 @@ abstract class GroupByGroup {
         whole.reply(reply, 0, reply.length);
     }
 
-    /** Has a group run a command as in a transaction, where nothing waits. */
+    /** Runs a command on a group inside a transaction, so that it cannot block. */
     final void withoutWaiting(int group, List<byte[]> command, Consumer<byte[]> then) {
         InternalCommand exec = whole.entry().writes() ? InternalCommand.EXEC_FREE : InternalCommand.EXEC_READ;
         List<byte[]> words = exec.words(0, whole.database(), command.size(), command);
@@ -75,11 +75,11 @@ abstract class GroupByGroup {
                 : Arrays.copyOfRange(reply, ReplyBytes.lineEnd(reply, 0), reply.length)));
     }
 
-    /** @param then called with the reply; without one, the command ends or begins anew */
+    /** @param then called with the reply; if there is none, the command fails or restarts */
     final void send(int group, List<byte[]> words, Consumer<byte[]> then) {
         new RoutedClient(router, whole).send(group, words, response -> {
             switch (response) {
-                // A group of this process may answer at once, and there may be thousands of keys.
+                // Avoid recursion: a local group may reply synchronously, and there may be thousands of keys.
                 case Response.Reply(byte[] reply) -> whole.loop().execute(() -> then.accept(reply));
                 case Response.Refused(Refusal why, _) -> {
                     if (!answersWithTaken()) {
@@ -87,7 +87,7 @@ abstract class GroupByGroup {
                     }
                 }
                 case Response.Unknown _ ->
-                    whole.outcomeUnknown("a part of " + whole.entry().name() + " has no known outcome");
+                    whole.outcomeUnknown("the outcome of a part of " + whole.entry().name() + " is unknown");
             }
         });
     }
@@ -101,7 +101,7 @@ abstract class GroupByGroup {
         }
     }
 
-    /** As {@link AwaitedKeys#start}. */
+    /** See {@link AwaitedKeys#start}. */
     final void await(Map<Integer, List<byte[]>> questions, long untilNanos) {
         movingUntilNanos = 0;
         new AwaitedKeys(router, whole, this::start).start(questions, untilNanos);

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Sends commands on behalf of a client's request, and outlives that request. The client's loop owns the instance. */
+/** Sends commands on behalf of a client's request, and outlives that request. Owned by the client's event loop. */
 record RoutedClient(Router router, EventLoopClock clock, int database, int protocol, long id, long origin)
         implements GroupClient {
     RoutedClient(Router router, Pending whole) {
@@ -44,7 +44,7 @@ record RoutedClient(Router router, EventLoopClock clock, int database, int proto
         Args args = RequestBytes.request(words);
         CommandEntry entry = router.commands().find(args);
         if (entry == null) {
-            throw new IllegalStateException("the commands lack " + args.text(0) + ' ' + args.text(1));
+            throw new IllegalStateException("the command table lacks " + args.text(0) + ' ' + args.text(1));
         }
         Pending step = new Pending().begin(new Retrying(then), clock.loop(), entry);
         step.session(database, protocol, id).origin(origin).target(group, SlotMap.NONE);

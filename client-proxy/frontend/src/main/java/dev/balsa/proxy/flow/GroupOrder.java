@@ -4,9 +4,9 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proxy.route.Pending;
 
 /**
- * Which requests of a connection are in flight, by group, so that they take effect in the order in which they came: a
- * read that follows an unanswered write says so, and a write waits for reads that nothing keeps in order. Groups that
- * share a place (their ids modulo 64) only wait more than they need. Owned by the connection's loop.
+ * Counts a connection's in-flight requests per group, so that they take effect in arrival order: a read that follows an
+ * unanswered write is flagged, and a write waits for reads that are not otherwise ordered. Groups that share a counter
+ * (ID modulo 64) merely wait longer than necessary. Owned by the connection's event loop.
  */
 final class GroupOrder {
     private static final int PLACES = 64;
@@ -16,7 +16,7 @@ final class GroupOrder {
     private int[] freeReads = NOTHING;
     private int inFlight;
 
-    /** Requests in flight, of any group. */
+    /** The number of requests in flight, over all groups. */
     int inFlight() {
         return inFlight;
     }
@@ -25,12 +25,12 @@ final class GroupOrder {
         return writes.length > 0 && writes[place(group)] > 0;
     }
 
-    /** Whether the command must wait until others of this connection are answered. */
+    /** Returns whether the command must wait for earlier requests of this connection. */
     boolean mustWait(CommandEntry entry, int group) {
         return entry.writes() && freeReads.length > 0 && freeReads[place(group)] > 0;
     }
 
-    /** Call after {@link Pending#ordering}, with what {@link #hasWrites} said. */
+    /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
     void submitted(Pending pending) {
         add(pending, 1);
     }
@@ -41,7 +41,7 @@ final class GroupOrder {
 
     private void add(Pending pending, int n) {
         if (pending.split() != null) {
-            // Its parts are counted.
+            // The parts of a split request are counted instead.
             return;
         }
         inFlight += n;
@@ -59,7 +59,7 @@ final class GroupOrder {
         }
     }
 
-    /** Gives the room back, if nothing is in flight. */
+    /** Releases the counters if nothing is in flight. */
     void trim() {
         if (inFlight == 0) {
             writes = NOTHING;

@@ -9,10 +9,13 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Replies on their way to a client: collected during a turn of the loop, then written at once. Owned by the loop. */
+/**
+ * A client's output buffer. Replies are collected during an event loop iteration and then written together. Owned by
+ * the event loop.
+ */
 public final class OutputBuffer {
     private static final int FIRST_BYTES = 2 << 10;
-    /** So much is handed to the socket before the turn ends. */
+    /** Once this much is collected, it is passed to the channel without waiting for the end of the iteration. */
     private static final int WRITE_BYTES = 256 << 10;
 
     private final Channel channel;
@@ -33,7 +36,7 @@ public final class OutputBuffer {
         this.session = session;
     }
 
-    /** False if there is no memory for it: then nothing was taken, and the client cannot be answered any more. */
+    /** Returns false if memory is exhausted. Nothing was appended then, and the client can no longer be served. */
     boolean append(byte[] bytes, int offset, int length) {
         if (ended || length == 0) {
             return true;
@@ -42,7 +45,8 @@ public final class OutputBuffer {
             collect(bytes, offset, length);
             return true;
         } catch (OutOfMemoryError e) {
-            // Netty's memory outside the heap. One client goes; whoever executes commands must not notice.
+            // Netty's direct memory is exhausted. Drop this client; the thread that executes commands must not be
+            // affected.
             return false;
         }
     }
@@ -60,12 +64,12 @@ public final class OutputBuffer {
         }
     }
 
-    /** Replies of {@code bytes} more wait for one before them. */
+    /** Adjusts the size of the replies that wait for an earlier reply by {@code bytes}. */
     public void waiting(int bytes) {
         waiting += bytes;
     }
 
-    /** Replies that wait for one before them. */
+    /** The size of the replies that wait for an earlier reply. */
     public long waitingBytes() {
         return waiting;
     }
@@ -90,9 +94,9 @@ public final class OutputBuffer {
     }
 
     /**
-     * Ends the connection when everything collected was sent; nothing is taken any more.
+     * Ends the connection after all collected output has been sent. Further output is discarded.
      *
-     * @param end closes it
+     * @param end closes the connection
      */
     public void flushAndClose(Runnable end) {
         if (ended) {
@@ -100,7 +104,7 @@ public final class OutputBuffer {
         }
         ended = true;
         if (given == 0) {
-            // With TLS even an empty write would wait for a handshake, which a client that is gone never ends.
+            // With TLS, even an empty write would wait for the handshake, which a disconnected client never completes.
             end.run();
             return;
         }
@@ -120,7 +124,7 @@ public final class OutputBuffer {
         }
     }
 
-    /** Bytes that the client has not taken yet. */
+    /** The number of bytes that the client has not read yet. */
     public long bytes() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long inSocket = unsent == null ? 0 : unsent.totalPendingWriteBytes();
@@ -132,20 +136,23 @@ public final class OutputBuffer {
         return buffer == null ? 0 : buffer.readableBytes();
     }
 
-    /** Whether the client could take something now. */
+    /** True if there is output that the client could read now. */
     public boolean hasUnsent() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         return collected != null || unsent != null && unsent.totalPendingWriteBytes() > 0;
     }
 
-    /** Changes when something is given to the client, and when it takes something: about what it has taken in all. */
+    /**
+     * The approximate total number of bytes that the client has read. Changes when output is added and when the client
+     * reads.
+     */
     public long taken() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         long inSocket = unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
         return given - inSocket - collectedBytes();
     }
 
-    /** Whether it is worth to look at the limits before the turn ends. */
+    /** True if the limits should be checked before the end of the event loop iteration. */
     public boolean isLarge() {
         return waiting > WRITE_BYTES || !channel.isWritable();
     }
@@ -155,13 +162,14 @@ public final class OutputBuffer {
         return buffer == null ? 0 : buffer.capacity();
     }
 
-    /** Whether client-output-buffer-limit says that the client must go. */
+    /** Returns whether the client exceeds client-output-buffer-limit and must be disconnected. */
     boolean tooMuch() {
         FrontendSettings.OutputLimit limit = session.listens() ? settings.messagesLimit() : null;
         long hard = limit != null ? limit.hardBytes() : settings.outputHardLimitBytes();
         long soft = limit != null ? limit.softBytes() : settings.outputSoftLimitBytes();
         int softSeconds = limit != null ? limit.softSeconds() : settings.outputSoftSeconds();
-        // All listeners behind a frontend would lose messages unawares; the memory for replies bounds its link.
+        // Closing a frontend's link would silently lose messages for all its subscribers; ReplyMemory bounds it
+        // instead.
         if (hard == 0 && soft == 0 || limit != null && session.isFrontend()) {
             return false;
         }

@@ -8,10 +8,11 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Requests that are read before their turn has come. A client may write all that it has to say before it reads the
- * first reply. Held up in its writing, it would never read, and so never be let go on. So who is held up and takes
- * nothing for a moment is read from all the same; what it says waits here, and counts with the replies that it does not
- * read. Who does read is held up as before, and costs no memory. Owned by the connection's loop.
+ * Buffers requests that are read before they can be executed. A client may write its whole pipeline before it reads the
+ * first reply; if backpressure blocked its write, it would never read, and the connection would deadlock. Reading
+ * therefore continues from a paused client that has briefly read nothing. Its requests wait here and count as unread
+ * replies. A client that does read is subject to normal backpressure and costs no memory. Owned by the connection's
+ * event loop.
  */
 public final class ReadAhead {
     private static final int MOMENT_MILLIS = 20;
@@ -24,14 +25,14 @@ public final class ReadAhead {
     private boolean looking;
     private boolean on;
 
-    /** @param onLook called when {@link #isWanted} is to be asked again */
+    /** @param onLook called when {@link #isWanted} should be checked again */
     public ReadAhead(EventLoop loop, OutputBuffer output, Runnable onLook) {
         this.loop = loop;
         this.output = output;
         this.onLook = onLook;
     }
 
-    /** Whether a client that is held up is to be read from. */
+    /** Returns whether to keep reading from a paused client. */
     public boolean isWanted() {
         if (on && output.taken() != taken) {
             on = false;
@@ -50,7 +51,7 @@ public final class ReadAhead {
         onLook.run();
     }
 
-    /** Whether what arrives now has to wait here. */
+    /** True if newly received data must be buffered here. */
     public boolean isBuffering() {
         return on || !requests.isEmpty();
     }
@@ -63,17 +64,17 @@ public final class ReadAhead {
         return requests.isEmpty();
     }
 
-    /** Gives back the oldest of it. */
+    /** Moves the oldest chunk to {@code input}. */
     public void moveTo(ByteQueue input) {
         requests.moveTo(input);
     }
 
-    /** What it takes. */
+    /** The allocated memory, in bytes. */
     public long bytes() {
         return requests.capacity();
     }
 
-    /** Nothing of it is wanted any more. */
+    /** Discards the buffered requests. */
     public void clear() {
         requests.clear();
     }

@@ -7,9 +7,9 @@ import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.route.Pending;
 
 /**
- * Sends replies in the order of the requests. A reply that comes before its turn waits with its request; one that comes
- * in parts is asked for its next part when it is the first and the client takes what was sent. What is pushed waits for
- * the end of a reply of which a part was sent. Owned by the connection's loop.
+ * Sends replies in request order. A reply that arrives early is stored with its request. The next part of a multipart
+ * reply is requested when that reply is first in line and the client has read what was sent. Push messages wait for the
+ * end of a partially sent reply. Owned by the connection's event loop.
  */
 public final class RepliesInOrder {
     private final ClientIdentity peer;
@@ -18,7 +18,7 @@ public final class RepliesInOrder {
     private final OutputBuffer output;
     private final ReplyFlow flow;
     private final Runnable onSent;
-    /** Pushed since the first reply began. */
+    /** Push messages deferred since the first reply began. */
     private RespWriter pushed = new RespWriter(0);
 
     /** @param onSent called after each reply, before the next one */
@@ -32,7 +32,7 @@ public final class RepliesInOrder {
         this.onSent = onSent;
     }
 
-    /** A reply, or its last part; false when it is now the turn of one of which nobody knows what became. */
+    /** Handles a reply or its last part. Returns false if the next request in line has an unknown outcome. */
     public boolean replied(Pending pending, byte[] bytes, int offset, int length) {
         int sent = pending.silent() ? 0 : length;
         if (!isFirst(pending)) {
@@ -46,7 +46,7 @@ public final class RepliesInOrder {
         return release();
     }
 
-    /** A part of a reply. */
+    /** Handles one part of a multipart reply. */
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         int sent = pending.silent() ? 0 : length;
         pending.rest(rest);
@@ -62,7 +62,7 @@ public final class RepliesInOrder {
         }
     }
 
-    /** Sends what is no reply, not within one. */
+    /** Sends a push message, but never in the middle of a reply. */
     public void push(byte[] bytes, int offset, int length) {
         if (isUnderWay()) {
             pushed.raw(bytes, offset, length);
@@ -80,7 +80,7 @@ public final class RepliesInOrder {
         return first.hasBegun() && !first.silent();
     }
 
-    /** The first reply was sent. */
+    /** Called when the first reply in line has been sent. */
     private void complete() {
         loop.recycle(ring.remove());
         if (pushed.length() > 0) {
@@ -92,7 +92,7 @@ public final class RepliesInOrder {
         onSent.run();
     }
 
-    /** Sends replies that were waiting for the one before them; false at one of which nobody knows what became. */
+    /** Sends replies that were waiting for an earlier one. Returns false at a request with an unknown outcome. */
     private boolean release() {
         while (!ring.isEmpty()) {
             Pending first = ring.at(ring.head());
@@ -114,7 +114,7 @@ public final class RepliesInOrder {
         return true;
     }
 
-    /** Asks for the next part of the first reply, if that waits for it and the client takes more. */
+    /** Requests the next part of the first reply, if there is one and the client can accept more. */
     public void goOn() {
         if (ring.isEmpty()) {
             return;
@@ -131,18 +131,18 @@ public final class RepliesInOrder {
         rest.next();
     }
 
-    /** The connection is closed: nobody wants an answer any more. */
+    /** Called when the connection is closed; abandons all requests. */
     public void close() {
         pushed = new RespWriter(0);
         while (!ring.isEmpty()) {
             Pending pending = ring.remove();
             Request.Rest rest = pending.rest();
             if (rest != null) {
-                // Not recycled: an answer may be on its way.
+                // Not recycled: a reply may still arrive.
                 pending.rest(null);
                 rest.cancel();
             } else if (pending.state() != Pending.State.SUBMITTED) {
-                // Those in flight come back by themselves.
+                // Requests in flight are recycled when they complete.
                 loop.recycle(pending);
             }
         }

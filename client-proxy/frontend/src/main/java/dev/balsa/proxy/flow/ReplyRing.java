@@ -4,13 +4,13 @@ import dev.balsa.proxy.route.Pending;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a connection that have no reply yet, in their order. Positions count up for ever: {@link #head()} to
- * {@link #tail()}. Owned by the connection's loop; its size is bounded by the connection.
+ * The unanswered requests of a connection, in order. Positions increase monotonically, from {@link #head()} to
+ * {@link #tail()}. Owned by the connection's event loop; the connection bounds its size.
  */
 public final class ReplyRing {
     private static final @Nullable Pending[] NOTHING = {};
     private static final int FIRST = 4;
-    /** A larger ring is given back when it is empty. */
+    /** A larger ring is released when it becomes empty. */
     private static final int KEPT = 64;
 
     private @Nullable Pending[] slots = NOTHING;
@@ -42,7 +42,7 @@ public final class ReplyRing {
     }
 
     /**
-     * Whether a later request of the same group was executed already, so that this one may not be any more.
+     * Returns whether a later request of the same group has already executed, so that this one no longer may.
      *
      * @param pending the request at {@code position}, or a part of it
      */
@@ -75,7 +75,7 @@ public final class ReplyRing {
         return pending;
     }
 
-    /** Gives the room back, if nothing is in it. */
+    /** Releases the array if the ring is empty. */
     public void trim() {
         if (isEmpty()) {
             slots = NOTHING;

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a connection's requests to their groups. Requests of different groups overlap, and so do the parts of a
- * request that was split; within a group they take effect in their order. What a group refused is submitted again, in
- * order, when nothing of this connection is in flight. Owned by the connection's loop.
+ * Submits a connection's requests to their groups. Requests for different groups run concurrently, as do the parts of a
+ * split request; within a group they take effect in order. Refused requests are resubmitted in order once the
+ * connection has nothing in flight. Owned by the connection's event loop.
  */
 public final class Submissions implements Split.Owner {
     private final Router router;
@@ -29,12 +29,12 @@ public final class Submissions implements Split.Owner {
     private final GroupOrder order = new GroupOrder();
     private int refused;
     private SlotMap routedBy;
-    /** A refused request that has keys of several groups by now: nothing may overtake it. */
+    /** A refused request whose keys span several groups after a migration. No request may overtake it. */
     private @Nullable Pending crossGroup;
     private boolean retryScheduled;
     private boolean closed;
 
-    /** @param ring of all requests without a reply; the connection fills and empties it */
+    /** @param ring all unanswered requests; the connection adds and removes them */
     public Submissions(CrossGroupRouter crossGroupRouter, Session session, EventLoop loop, ReplyRing ring) {
         this.crossGroupRouter = crossGroupRouter;
         this.router = crossGroupRouter.router();
@@ -44,21 +44,21 @@ public final class Submissions implements Split.Owner {
         this.routedBy = router.slots();
     }
 
-    /** Whether requests wait to be submitted again; until then no others may be. */
+    /** True if requests are waiting to be resubmitted. No others may be submitted until then. */
     public boolean anyRefused() {
         return refused > 0 || crossGroup != null;
     }
 
-    /** Whether the command must wait until others of this connection are answered. */
+    /** Returns whether the command must wait for earlier requests of this connection. */
     public boolean mustWait(CommandEntry entry, int group) {
         if (order.inFlight() == 0) {
             routedBy = router.slots();
         }
-        // At the new group of its slot it would overtake what the old one is about to refuse.
+        // Sent to its slot's new group, the command would overtake requests that the old group is about to refuse.
         return routedBy != router.slots() || order.mustWait(entry, group);
     }
 
-    /** As {@link #mustWait(CommandEntry, int)}, for every part. */
+    /** Like {@link #mustWait(CommandEntry, int)}, for every part. */
     public boolean mustWait(CommandEntry entry, Split split) {
         for (int i = 0; i < split.size(); i++) {
             if (mustWait(entry, split.group(i))) {
@@ -68,7 +68,7 @@ public final class Submissions implements Split.Owner {
         return false;
     }
 
-    /** A request goes elsewhere than to a group; {@link #answered} ends it. */
+    /** Registers a request that is not sent to a group; {@link #answered} ends it. */
     public void began(Pending pending) {
         order.submitted(pending);
     }
@@ -84,7 +84,7 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    /** Submits the parts; they answer {@code whole}. */
+    /** Submits the parts, whose merged replies answer {@code whole}. */
     public void submit(Split split, Pending whole) {
         split.begin(whole, this);
         for (int i = 0; i < split.size(); i++) {
@@ -92,18 +92,18 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    /** A request of a group, a part or anything else that {@link #began} has come to its end. */
+    /** Called when a request for a group, a part, or a request registered with {@link #began} has completed. */
     @Override
     public void answered(Pending pending) {
         order.answered(pending);
         crossGroup = pending == crossGroup ? null : crossGroup;
-        // A part ends no turn of the connection, which would look after refused ones.
+        // A completed part does not trigger the connection's endTurn, which would schedule the retry.
         scheduleRetry();
     }
 
-    // -- refused ones -------------------------------------------------------------------------------------------
+    // -- refused requests ---------------------------------------------------------------------------------------
 
-    /** A part of a split request was refused. */
+    /** Called when a part of a split request was refused. */
     @Override
     public void refused(Pending part, Refusal why, Args args) {
         if (!router.refused(part, why, args, false)) {
@@ -112,7 +112,7 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    /** Keeps a refused request, which was {@link #answered}, to submit it again. */
+    /** Stores a refused request for resubmission, after {@link #answered} was called for it. */
     public void keep(Pending pending, Refusal why, Args args) {
         if (!closed) {
             pending.keepRefused(why, args);
@@ -123,8 +123,8 @@ public final class Submissions implements Split.Owner {
     }
 
     /**
-     * Refused requests are submitted again when nothing is in flight, so replies in parts behind them must not wait for
-     * their turn: all of them is asked for at once.
+     * Fetches multipart replies without waiting for their turn while refused requests precede them. Refused requests
+     * are resubmitted only when nothing is in flight, so waiting would deadlock.
      */
     public void finishBegun() {
         for (long i = ring.head() + 1; refused > 0 && i < ring.tail(); i++) {
@@ -137,7 +137,7 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    /** Has refused requests submitted again when nothing is in flight any more. */
+    /** Schedules the resubmission of refused requests if nothing is in flight. */
     public void scheduleRetry() {
         if (retryScheduled || refused == 0 || order.inFlight() > 0 || closed) {
             return;
@@ -164,7 +164,7 @@ public final class Submissions implements Split.Owner {
         return split == null && pending.state() == Pending.State.REFUSED ? pending : null;
     }
 
-    /** Submits refused requests again, in their order; those for which it is too late are answered with an error. */
+    /** Resubmits refused requests in order. Those that have timed out get an error reply. */
     private void retryAll() {
         retryScheduled = false;
         for (long i = ring.head(); i < ring.tail() && !closed; i++) {
@@ -174,7 +174,7 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    /** Those at a place of the ring; false: the later ones must wait. */
+    /** Retries the requests at one ring position. Returns false if later requests must wait. */
     private boolean retry(long place) {
         return retryIn(ring.at(place), place);
     }
@@ -199,7 +199,7 @@ public final class Submissions implements Split.Owner {
         if (!late && (mustWait(pending.entry(), pending.group()) || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
-        // Whatever has overtaken it in its group had other keys: its slot refuses all.
+        // Any request that overtook it in its group had other keys, because a migrating slot refuses all requests.
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
         boolean overtaken = !alone && ring.isOvertaken(place, pending);
         Args args = pending.resubmit();
@@ -215,7 +215,7 @@ public final class Submissions implements Split.Owner {
         return pending.state() != Pending.State.REFUSED && crossGroup == null;
     }
 
-    /** Slots have moved: its keys may belong to another group, or to several. */
+    /** Reroutes a request after a slot migration: its keys may belong to another group, or to several. */
     private void resubmit(Pending pending, Args args, Refusal.Migrating why) {
         int group = router.reroute(pending, args, why);
         if (group >= 0) {
@@ -230,14 +230,14 @@ public final class Submissions implements Split.Owner {
         }
     }
 
-    // -- the end ------------------------------------------------------------------------------------------------
+    // -- cleanup ------------------------------------------------------------------------------------------------
 
-    /** Gives room back, if nothing is in flight. */
+    /** Releases spare memory if nothing is in flight. */
     public void trim() {
         order.trim();
     }
 
-    /** Nothing is submitted any more. */
+    /** Stops all further submissions. */
     public void close() {
         closed = true;
     }

@@ -1,4 +1,4 @@
-/** Requests and replies of a connection in their order, and how much of them may wait. */
+/** Ordering and flow control of a connection's requests and replies. */
 @NullMarked
 package dev.balsa.proxy.flow;
 

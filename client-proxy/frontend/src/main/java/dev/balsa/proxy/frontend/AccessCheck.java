@@ -12,11 +12,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a connection's user may do what it asks for. Stateless; runs on the connection's loop. */
+/**
+ * Checks a request against the ACL permissions of the connection's user. Stateless; runs on the connection's event
+ * loop.
+ */
 public final class AccessCheck {
     private AccessCheck() {}
 
-    /** The error line without its minus, after noting the denial in ACL LOG; null: it is allowed. */
+    /**
+     * Returns null if the request is allowed. Otherwise records the denial in ACL LOG and returns the error without its
+     * leading minus.
+     */
     public static @Nullable String denied(Client client, CommandEntry entry, Args args) {
         User user = client.session().account().user();
         return user.unrestricted() ? null : deniedTo(user, client, entry, args);
@@ -31,13 +37,15 @@ public final class AccessCheck {
         if (InternalCommand.AT.is(entry.name())) {
             Args inner = GroupEnvelope.inner(args);
             CommandEntry there = client.frontend().commands().find(inner);
-            // One within another is refused by who serves it.
+            // A nested BALSA AT is rejected by its handler.
             return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner);
         }
         return SortAccess.denied(user, entry, args);
     }
 
-    /** A command of a transaction when EXEC comes: the user may have other rules by now. Null: it is allowed. */
+    /**
+     * Rechecks a queued command at EXEC time, because the user's rules may have changed. Returns null if it is allowed.
+     */
     public static @Nullable String deniedAtExec(Client client, User user, CommandEntry entry, Args args) {
         Denial denial = user.unrestricted() ? null : check(user, entry, args);
         if (denial == null) {
@@ -48,7 +56,7 @@ public final class AccessCheck {
     }
 
     private static @Nullable Denial check(User user, CommandEntry entry, Args args) {
-        // These two show the names or values of all keys.
+        // These two commands can reveal the name or value of any key.
         boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
         return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args)
                 ? new Denial(Reason.COMMAND, 0) : user.check(entry, args);

@@ -5,32 +5,37 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
-/** A client as other parts of its process see it. Called on its event loop, but for what any thread may. */
+/**
+ * A client as seen by other parts of its process. Methods must be called on its event loop unless marked "any thread".
+ */
 public interface Client {
     /** Unique within the process. Any thread. */
     default long id() {
         return peer().id();
     }
 
-    /** Who is at the other end. Any thread. */
+    /** The identity of the peer. Any thread. */
     ClientIdentity peer();
 
-    /** What it has set up. Any thread may read it, as it happens to be. */
+    /** The connection's state. Any thread may read it but may see stale values. */
     Session session();
 
-    /** What it shares with all clients of the process. */
+    /** The state shared by all clients of the process. */
     Frontend frontend();
 
-    /** What it shares with those of its event loop. */
+    /** The state shared by the clients of its event loop. */
     LoopState loop();
 
-    /** The way back to it. */
+    /** The output side of the connection. */
     Outbox outbox();
 
-    /** A script that it runs reads what the request names; {@code args} are valid during the call. Any thread. */
+    /**
+     * Called when a script of this client reads the keys of a request. {@code args} are valid only during the call. Any
+     * thread.
+     */
     void readsByScript(CommandEntry entry, Args args);
 
-    /** What it waits for in a blocking command, null if in none. Any thread. */
+    /** The command in which the client is blocked, or null. Any thread. */
     @Nullable Waiting waiting();
 
     /** Its line in CLIENT LIST. Any thread. */
@@ -38,25 +43,27 @@ public interface Client {
 
     boolean closed();
 
-    /** Whether nothing more is taken from it, and it gets no more than what it has asked for. Any thread. */
+    /**
+     * True if the connection is closing: no more input is processed and only outstanding replies are sent. Any thread.
+     */
     boolean leaves();
 
-    /** Has the connection go on with what waits, when this turn of the loop ends. */
+    /** Schedules the connection's pending work for the end of this event loop iteration. */
     void markDirty();
 
-    /** Nothing more is read; the connection closes when everything before is answered. */
+    /** Stops reading, and closes the connection once all earlier requests are answered. */
     void closeWhenAnswered();
 
     /** Closes the connection. Any thread. */
     void kill();
 
     /**
-     * The rules of its user have changed. Any thread.
+     * Called when the rules of the client's user have changed. Any thread.
      *
-     * @param before as they were
+     * @param before the previous rules
      */
     void userChanged(User before);
 
-    /** Closes the connection if that costs the client nothing, because the process is about to end. Any thread. */
+    /** Closes the connection for a graceful shutdown, if the client loses nothing by it. Any thread. */
     void takeLeave();
 }

@@ -11,7 +11,7 @@ import java.net.UnixDomainSocketAddress;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Who is at the other end. Immutable.
+ * The identity of a connection's peer. Immutable.
  *
  * @param id unique within the process
  * @param address {@code ip:port}, IPv6 in brackets
@@ -22,12 +22,12 @@ public record ClientIdentity(long id, Channel channel, String address, String lo
                 System.nanoTime());
     }
 
-    /** The socket's number, -1 where the transport does not tell. */
+    /** The socket's file descriptor, or -1 if the transport does not expose it. */
     public int fileDescriptor() {
         return channel instanceof UnixChannel unix ? unix.fd().intValue() : -1;
     }
 
-    /** Whether the client is on this machine. */
+    /** True if the client is on this machine. */
     public boolean isLocal() {
         return isLocal(channel);
     }
@@ -37,18 +37,18 @@ public record ClientIdentity(long id, Channel channel, String address, String lo
         return from instanceof InetSocketAddress inet ? inet.getAddress().isLoopbackAddress() : from != null;
     }
 
-    /** Whether it has come by a socket in the file system. */
+    /** True if the client connected through a Unix domain socket. */
     public boolean isOfSocketFile() {
         SocketAddress at = channel.localAddress();
         return at instanceof DomainSocketAddress || at instanceof UnixDomainSocketAddress;
     }
 
-    /** Whether the connection is encrypted. */
+    /** True if the connection is encrypted. */
     public boolean hasTls() {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
-    /** Whether it may pass for another process of the cluster: over TLS only with a certificate. */
+    /** Returns whether the peer may authenticate as a process of the cluster. Over TLS this requires a certificate. */
     public boolean mayBeLink() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {

@@ -3,8 +3,8 @@ package dev.balsa.proxy.frontend;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What all client connections of this process take, and whether that is more than {@code maxmemory-clients}. Each
- * connection books its part. Thread-safe.
+ * Tracks the memory of all client connections of this process against {@code maxmemory-clients}. Each connection
+ * reports its share. Thread-safe.
  */
 public final class ClientMemory {
     private final FrontendSettings settings;

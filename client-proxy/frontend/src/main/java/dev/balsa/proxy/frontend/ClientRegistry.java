@@ -26,12 +26,12 @@ public final class ClientRegistry {
         return count.get();
     }
 
-    /** Number of those that wait in a blocking command. */
+    /** Number of clients in a blocking command. */
     public int blocked() {
         return blocked.get();
     }
 
-    /** So many more, or fewer, wait in a blocking command. */
+    /** Adjusts the number of blocked clients. */
     public void blocked(int more) {
         blocked.addAndGet(more);
     }
@@ -39,7 +39,7 @@ public final class ClientRegistry {
     /**
      * Number of keys that clients wait for in blocking commands.
      *
-     * @param gone only those whose end ends the waiting, too
+     * @param gone count only keys whose deletion also unblocks the client
      */
     public int blockingKeys(boolean gone) {
         if (blocked() == 0) {
@@ -55,7 +55,7 @@ public final class ClientRegistry {
         return keys.size();
     }
 
-    /** The lines of CLIENT LIST, by id. */
+    /** The lines of CLIENT LIST, sorted by ID. */
     public String list() {
         StringBuilder text = new StringBuilder();
         for (Client client : select(_ -> true)) {
@@ -64,7 +64,10 @@ public final class ClientRegistry {
         return text.toString();
     }
 
-    /** Makes something of a connection's address {@code host:port} and name; null if it is gone. */
+    /**
+     * Applies {@code make} to a connection's address ({@code host:port}) and name. Returns null if the connection is
+     * closed.
+     */
     public <T> @Nullable T describe(long id, BiFunction<String, String, T> make) {
         Client client = clients.get(id);
         return client == null ? null : make.apply(client.peer().address(), client.session().name());
@@ -76,14 +79,14 @@ public final class ClientRegistry {
     }
 
     /**
-     * The process is about to end: connections close between two replies, those of other frontends when they send no
-     * more requests. To be called again until {@link #count} is 0.
+     * Closes connections for a graceful shutdown: those of clients between two replies, those of other frontends once
+     * they are idle. Call repeatedly until {@link #count} is 0.
      */
     public void takeLeave() {
         clients.values().forEach(Client::takeLeave);
     }
 
-    /** Takes a place if there are fewer than {@code max}. */
+    /** Admits a connection if there are fewer than {@code max}. */
     public boolean enter(int max) {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
@@ -112,7 +115,7 @@ public final class ClientRegistry {
         return clients.get(id);
     }
 
-    /** Those that match, by id. */
+    /** Returns the matching clients, sorted by ID. */
     public List<Client> select(Predicate<Client> matches) {
         List<Client> found = new ArrayList<>();
         for (Client client : clients.values()) {

@@ -4,14 +4,14 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 
 /**
- * Hears how long the commands took that the frontend carries out itself: no group and no administration tells of them.
- * Thread-safe; must be cheap.
+ * Listener for the duration of commands that the frontend executes itself, which neither a group nor the administration
+ * backend reports. Thread-safe; must be cheap.
  */
 @FunctionalInterface
 public interface CommandClock {
-    /** Nobody wants to know. */
+    /** Ignores all reports. */
     CommandClock NONE = (spec, clientId, args, nanos) -> {};
 
-    /** @param args valid during the call */
+    /** @param args valid only during the call */
     void took(CommandSpec spec, long clientId, Args args, long nanos);
 }

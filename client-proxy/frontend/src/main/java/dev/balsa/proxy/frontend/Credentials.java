@@ -5,13 +5,13 @@ import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who AUTH or HELLO says to be.
+ * The credentials in an AUTH or HELLO request.
  *
- * @param named whether the user is named; else it is the default user
- * @param passwordAt index of the argument
+ * @param named true if the request names a user; otherwise the default user is meant
+ * @param passwordAt the index of the password argument
  */
 public record Credentials(String user, boolean named, int passwordAt) {
-    /** Null if the request names nobody, or not as it should. */
+    /** Returns null if the request has no credentials or is malformed. */
     public static @Nullable Credentials of(Args args) {
         if (args.is(0, "AUTH")) {
             return switch (args.count()) {
@@ -20,7 +20,7 @@ public record Credentials(String user, boolean named, int passwordAt) {
                 default -> null;
             };
         }
-        // What stands before it can only be SETNAME with a name.
+        // Only SETNAME with its argument can precede AUTH.
         for (int i = 2; i + 2 < args.count() && args.is(0, "HELLO"); i += 2) {
             if (args.is(i, "AUTH")) {
                 return new Credentials(args.text(i + 1), true, i + 2);

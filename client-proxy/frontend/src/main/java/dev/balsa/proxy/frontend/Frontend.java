@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What all listeners of a process share: settings, commands, clients, statistics, routing. Thread-safe. */
+/** The state shared by all ports of a process: settings, commands, clients, statistics and routing. Thread-safe. */
 public final class Frontend {
     private final FrontendSettings settings;
     private final ClusterView view;
@@ -52,7 +52,7 @@ public final class Frontend {
     private volatile CommandIndex commands;
     private volatile CommandClock clock = CommandClock.NONE;
 
-    /** @param admin serves commands that have neither keys nor to do with the session */
+    /** @param admin serves commands that concern neither keys nor the session */
     public Frontend(FrontendSettings settings, List<CommandSpec> commands, ClusterView view, Backend admin) {
         this.settings = settings;
         this.clientMemory = new ClientMemory(settings);
@@ -78,22 +78,22 @@ public final class Frontend {
         return stats;
     }
 
-    /** Who listens to which channels. */
+    /** The Pub/Sub subscriptions. */
     public Channels channels() {
         return channels;
     }
 
-    /** Which clients keep copies of values. */
+    /** The tracking state for client-side caching. */
     public Invalidations invalidations() {
         return invalidations;
     }
 
-    /** Whether messages are published in another process, which sends them back if someone listens here. */
+    /** True if messages are published through another process, which sends them back if there are local subscribers. */
     public boolean publishesElsewhere() {
         return !view.isNode();
     }
 
-    /** Who may do what. */
+    /** The ACL users. */
     public Users users() {
         return users;
     }
@@ -103,7 +103,7 @@ public final class Frontend {
         members = addresses;
     }
 
-    /** Whether protected mode refuses anonymous clients on this connection. */
+    /** Returns whether protected mode refuses anonymous clients on this connection. */
     public boolean keepsOut(Channel client) {
         return settings.protectedMode() && !ClientIdentity.isLocal(client)
                 && users.defaultAccount().user().noPassword();
@@ -115,7 +115,7 @@ public final class Frontend {
                 () -> members.test(peer.channel().remoteAddress()), keepsOut(peer.channel())) : null;
     }
 
-    /** Takes over what a node replies to BALSA USERS, if it is news. */
+    /** Adopts a node's reply to BALSA USERS, if it is newer than the local users. */
     public void takeUsers(RespReply reply) {
         if (reply instanceof RespReply.Array(List<RespReply> items) && items.size() > 1) {
             Definition users = Definition.of(items);
@@ -127,12 +127,12 @@ public final class Frontend {
         }
     }
 
-    /** What was denied lately. */
+    /** The recent ACL denials. */
     public AclLog aclLog() {
         return aclLog;
     }
 
-    /** A script of a client has called a command here: it is counted, and shown to monitors. Any thread. */
+    /** Counts a command that a client's script called in this process, and publishes it to monitors. Any thread. */
     public void calledByScript(long clientId, int database, Args args, boolean failed) {
         CommandEntry entry = commands.find(args);
         if (entry != null) {
@@ -147,7 +147,7 @@ public final class Frontend {
         }
     }
 
-    /** A script was refused a command. */
+    /** Counts a command of a script that was rejected. */
     public void refusedToScript(Args args) {
         CommandEntry entry = commands.find(args);
         if (entry != null) {
@@ -155,13 +155,13 @@ public final class Frontend {
         }
     }
 
-    /** Notes in ACL LOG what a script of a client was denied; the client may be gone. */
+    /** Records a script's denial in ACL LOG. The client may have disconnected. */
     public void denied(Denial.Reason reason, String object, String user, long clientId) {
         Client client = clients.find(clientId);
         denied(reason, "lua", object, user, client == null ? "" : client.info().strip());
     }
 
-    /** Notes in ACL LOG, and counts, what somebody was denied. */
+    /** Records a denial in ACL LOG and in the statistics. */
     public void denied(Denial.Reason reason, String context, String object, String user, String client) {
         stats.denied(reason);
         aclLog.add(reason, context, object, user, client);
@@ -171,12 +171,12 @@ public final class Frontend {
         return view;
     }
 
-    /** The commands known. */
+    /** The current command table. */
     public CommandIndex commandIndex() {
         return commands;
     }
 
-    /** How often a client of this process has had the scripts forgotten. */
+    /** The number of script flushes by clients of this process. */
     int scriptFlushes() {
         return scriptFlushes.get();
     }
@@ -189,7 +189,7 @@ public final class Frontend {
         return commands;
     }
 
-    /** Takes another command table, if it is another one; then commandstats begins anew. */
+    /** Replaces the command table if it differs, which resets the command statistics. */
     public void updateCommands(List<CommandSpec> specs) {
         if (!specs.equals(commands.specs())) {
             commands = new CommandIndex(specs);
@@ -215,7 +215,7 @@ public final class Frontend {
         return clientMemory;
     }
 
-    /** For the long requests of all ports that are of this kind. */
+    /** The budget for large requests on all ports of this mode. */
     public RequestMemory requestMemory(Mode mode) {
         return mode == Mode.CLUSTER ? clusterRequests : plainRequests;
     }
@@ -232,7 +232,7 @@ public final class Frontend {
         return pause;
     }
 
-    /** Who hears how long commands took that are carried out here. */
+    /** The listener for the duration of commands that the frontend executes itself. */
     public CommandClock clock() {
         return clock;
     }

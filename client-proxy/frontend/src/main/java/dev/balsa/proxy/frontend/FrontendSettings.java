@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a front is configured to, changed while it runs ({@code CONFIG SET}). Thread-safe: every value is volatile and
- * stands for itself. Limits on what a client may send hold for connections made after the change, all others at once.
+ * The frontend's settings, which {@code CONFIG SET} changes at runtime. Thread-safe: every value is volatile and
+ * independent. Limits on requests apply to connections opened after a change; all other settings apply immediately.
  */
 public final class FrontendSettings implements RouteLimits {
     private volatile String requirepass = "";
@@ -42,17 +42,17 @@ public final class FrontendSettings implements RouteLimits {
     private volatile int crossGroupMaxBytes = 64 << 20;
 
     /**
-     * What a client may leave unread before it is cut off.
+     * The amount of unread output at which a client is disconnected.
      *
-     * @param hardBytes at once; 0: no limit
-     * @param softBytes for {@code softSeconds}; 0: no limit
+     * @param hardBytes disconnects immediately; 0 for no limit
+     * @param softBytes disconnects if exceeded for {@code softSeconds}; 0 for no limit
      */
     public record OutputLimit(long hardBytes, long softBytes, int softSeconds) {}
 
-    /** Who may use DEBUG ({@code enable-debug-command}): nobody, clients on this machine, everybody. */
+    /** The clients that may use DEBUG ({@code enable-debug-command}): none, local ones or all. */
     public enum DebugAccess { NO, LOCAL, YES }
 
-    /** The default user's password; empty: none is needed. */
+    /** The default user's password; empty if none is required. */
     public String requirepass() {
         return requirepass;
     }
@@ -62,20 +62,20 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** As {@link #requirepass(String)}; returns null, or why it cannot be changed. */
+    /** Like {@link #requirepass(String)}, but returns null or the reason why it cannot be changed. */
     public @Nullable String changeRequirepass(String password) {
         String refused = requirepassListener.apply(password);
         requirepass = refused == null ? password : requirepass;
         return refused;
     }
 
-    /** Who acts on the password; called with the one in force at once. */
+    /** Sets the listener for password changes and calls it immediately with the current password. */
     void onRequirepass(Function<String, @Nullable String> listener) {
         requirepassListener = listener;
         var _ = listener.apply(requirepass);
     }
 
-    /** Where ACL LOAD and SAVE find their users; empty: nowhere. */
+    /** The file that ACL LOAD and ACL SAVE use; empty if there is none. */
     public String aclFile() {
         return aclFile;
     }
@@ -95,7 +95,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** What HELLO shows: {@code master} or {@code replica}. */
+    /** The role that HELLO shows: {@code master} or {@code replica}. */
     public String role() {
         return role;
     }
@@ -116,7 +116,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Most client connections of the process. */
+    /** The maximum number of client connections of the process. */
     public int maxclients() {
         return maxclients;
     }
@@ -126,7 +126,10 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** When all client connections take more, those that take most are closed ({@code maxmemory-clients}); 0: never. */
+    /**
+     * The limit on the total memory of client connections ({@code maxmemory-clients}), above which the largest are
+     * closed; 0 for no limit.
+     */
     public long clientsMaxBytes() {
         return clientsMaxBytes;
     }
@@ -146,7 +149,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Connections that may wait to be accepted; for listeners opened afterwards. */
+    /** The length of the accept queue; applies to ports opened afterwards. */
     public int tcpBacklog() {
         return tcpBacklog;
     }
@@ -156,7 +159,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** After how long without a word a new connection is asked whether its client is still there; 0: never. */
+    /** The idle time before TCP keepalive probes are sent, for new connections; 0 disables them. */
     public int keepaliveSeconds() {
         return keepaliveSeconds;
     }
@@ -166,7 +169,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Whether only this machine may connect while the default user has no password. */
+    /** True if only local clients may connect while the default user has no password. */
     public boolean protectedMode() {
         return protectedMode;
     }
@@ -176,7 +179,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Has connections treated as {@code settings} say, now and after CONFIG SET. */
+    /** Applies {@code settings} now and after every CONFIG SET. */
     public void follow(Settings settings) {
         settings.onChange("protected-mode", value -> {
             protectedMode = value.equals("yes");
@@ -195,7 +198,7 @@ public final class FrontendSettings implements RouteLimits {
             return null;
         });
         settings.onChange("cross-group-max-bytes", value -> {
-            // A value is copied several times on its way.
+            // A value is copied several times in transit.
             crossGroupMaxBytes = (int) Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32);
             return null;
         });
@@ -205,7 +208,7 @@ public final class FrontendSettings implements RouteLimits {
         });
     }
 
-    /** Most requests of a connection that are unanswered; then nothing is read from it. */
+    /** The maximum number of unanswered requests per connection, at which reading pauses. */
     public int unansweredMax() {
         return unansweredMax;
     }
@@ -215,17 +218,17 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** A client that has more bytes of replies to read is cut off; 0: no limit. */
+    /** A client with more bytes of unread replies is disconnected; 0: no limit. */
     public long outputHardLimitBytes() {
         return outputHardLimitBytes;
     }
 
-    /** A client that has more bytes of replies to read for {@link #outputSoftSeconds} is cut off; 0: no limit. */
+    /** A client with more bytes of unread replies for {@link #outputSoftSeconds} is disconnected; 0: no limit. */
     public long outputSoftLimitBytes() {
         return outputSoftLimitBytes;
     }
 
-    /** {@code client-output-buffer-limit pubsub}: for clients that listen to channels. */
+    /** {@code client-output-buffer-limit pubsub}: the limit for subscribers. */
     public OutputLimit messagesLimit() {
         return messagesLimit;
     }
@@ -235,7 +238,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Who is told how many keys may be tracked ({@code tracking-table-max-keys}; 0: any number). */
+    /** Sets the listener for {@code tracking-table-max-keys} (0: no limit). */
     void onTrackedKeys(LongConsumer listener) {
         trackedKeysListener = listener;
         listener.accept(trackedKeysMax);
@@ -247,7 +250,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Channels and patterns that one client may listen to. */
+    /** The maximum number of channels and patterns that one client may subscribe to. */
     public int subscriptionsMax() {
         return subscriptionsMax;
     }
@@ -257,7 +260,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** Whether a client is cut off for what it does not read; if not, it is held up. */
+    /** True if a client with too much unread output is disconnected; otherwise it is paused. */
     public boolean outputLimited() {
         return outputHardLimitBytes > 0 || outputSoftLimitBytes > 0;
     }
@@ -323,7 +326,7 @@ public final class FrontendSettings implements RouteLimits {
         return this;
     }
 
-    /** What a request may ask for ({@code proto-max-bulk-len}, {@code client-query-buffer-limit}). */
+    /** The limits on a request ({@code proto-max-bulk-len}, {@code client-query-buffer-limit}). */
     public RespLimits requestLimits() {
         return requestLimits;
     }

@@ -16,16 +16,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** What a frontend has counted, for INFO. Thread-safe: sums of the loops' own counters. */
+/** The frontend's statistics for INFO. Thread-safe: it sums the counters of the event loops. */
 public final class FrontendStats {
-    /** Codes of errors that are counted apart; a client can make up no more. */
+    /** The maximum number of distinct error codes, so that a client cannot create unlimited entries. */
     private static final int ERROR_CODES_MAX = 128;
 
-    /** More than there are. */
+    /** An upper bound on the number of commands. */
     private static final int COMMANDS_MAX = 1024;
 
     private final Frontend frontend;
-    /** By command: its calls by scripts, how many of them failed, and how many were refused. */
+    /** Three counters per command: calls by scripts, failed calls and rejected calls. */
     private volatile AtomicLongArray ofScripts = new AtomicLongArray(3 * COMMANDS_MAX);
     private final LongAdder received = new LongAdder();
     private final LongAdder rejected = new LongAdder();
@@ -50,7 +50,7 @@ public final class FrontendStats {
         return received.sum();
     }
 
-    /** How long requests took from their arrival to their reply. */
+    /** The distribution of request latency, from arrival to reply. */
     public LatencyBuckets requestTimes() {
         LatencyBuckets sum = new LatencyBuckets();
         frontend.loops().forEach(loop -> sum.add(loop.stats().times()));
@@ -74,12 +74,12 @@ public final class FrontendStats {
         return sum(stats -> stats.netOutputBytes);
     }
 
-    /** How often data was read from clients. */
+    /** The number of reads from client sockets. */
     public long reads() {
         return sum(stats -> stats.reads);
     }
 
-    /** How often data was written to clients. */
+    /** The number of writes to client sockets. */
     public long writes() {
         return sum(stats -> stats.writes);
     }
@@ -88,7 +88,7 @@ public final class FrontendStats {
         denials.computeIfAbsent(reason, _ -> new LongAdder()).increment();
     }
 
-    /** How often somebody was denied something for this reason. */
+    /** The number of ACL denials for this reason. */
     public long denials(Denial.Reason reason) {
         LongAdder count = denials.get(reason);
         return count == null ? 0 : count.sum();
@@ -103,7 +103,7 @@ public final class FrontendStats {
         return sum(stats -> stats.connectionsCut);
     }
 
-    /** Connections closed because all together took too much memory. */
+    /** Connections closed because all clients together used too much memory. */
     public long evictedClients() {
         return sum(stats -> stats.connectionsEvicted);
     }
@@ -133,12 +133,12 @@ public final class FrontendStats {
         return to;
     }
 
-    /** What a client has said, where fronts and groups use other words among themselves. */
+    /** Maps an internal command between frontends and groups to the name that the client used. */
     public static String shownAs(String command) {
         return switch (InternalCommand.named(command)) {
             case EXEC, EXEC_FREE, EXEC_READ -> "exec";
             case WATCH -> "watch";
-            // Of Redis' containers the only one whose subcommands are not commands.
+            // DEBUG is the only Redis container whose subcommands are not commands of their own.
             case null, default -> command.startsWith("debug|") ? "debug" : command;
         };
     }
@@ -194,7 +194,10 @@ public final class FrontendStats {
         errors(bytes, offset, length, 1);
     }
 
-    /** Counts an error {@code times}; -1: it is about to be replied, and was counted when a script met it. */
+    /**
+     * Counts an error {@code times} times. Pass -1 for an error that was counted inside a script and is about to be
+     * sent as the reply.
+     */
     public void errors(byte[] bytes, int offset, int length, int times) {
         int end = offset + 1;
         while (end < offset + length && end - offset < 32 && bytes[end] > ' ') {

@@ -1,29 +1,29 @@
 package dev.balsa.proxy.frontend;
 
-/** A connection, as its event loop looks after it. */
+/** A connection as managed by its event loop. */
 public interface LoopMember extends Client {
-    /** The turn ends in which {@link #markDirty} was called. */
+    /** Called at the end of an event loop iteration in which {@link #markDirty} was called. */
     void endTurn();
 
-    /** Looks after what time alone brings: idle clients, slow readers, memory of those that have become quiet. */
+    /** Performs the periodic checks: idle clients, slow readers and the spare memory of inactive clients. */
     void sweep(long nowNanos);
 
-    /** What the connection takes, as far as it is booked. */
+    /** The connection's memory usage as last reported, in bytes. */
     long bookedBytes();
 
-    /** Whether it may be closed when clients take too much memory. */
+    /** True if the connection may be closed when clients use too much memory. */
     boolean mayBeEvicted();
 
-    /** Closes the connection because of the memory that it takes; what waits is lost. */
+    /** Closes the connection because of its memory usage and discards its pending output. */
     void evict();
 
-    /** Replies that the client has not taken, and requests that were read before them. */
+    /** The size of the unread replies plus the requests that were read ahead. */
     long unreadBytes();
 
-    /** Closes the connection because of what it has not taken. */
+    /** Closes the connection because of its unread output. */
     void cut(String reason);
 
-    /** Where it stands among the connections of the loop. */
+    /** The index in the event loop's list of connections. */
     int placeInLoop();
 
     void placeInLoop(int place);

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the connections of an event loop share: buffers, pooled requests, the turn's flush, counters. Owned by the
- * loop.
+ * The state shared by the connections of an event loop: buffers, pooled requests, the flush at the end of each
+ * iteration, and counters. Owned by the event loop.
  */
 public final class LoopState {
     private static final Logger log = LoggerFactory.getLogger(LoopState.class);
@@ -26,7 +26,7 @@ public final class LoopState {
     private static final int POOLED_REQUESTS_MAX = 16_384;
     private static final int WRITER_KEPT_BYTES = 64 << 10;
     private static final int SWEEP_MILLIS = 500;
-    /** Cutting connections with less would not help. */
+    /** Closing connections with less unread output would not help. */
     private static final int CUT_MIN_BYTES = 64 << 10;
 
     private final EventLoop loop;
@@ -76,7 +76,10 @@ public final class LoopState {
         return scripts;
     }
 
-    /** An array of at least {@code bytes}; its content is anyone's after the caller returns to the loop. */
+    /**
+     * Returns a shared array of at least {@code bytes}. Its content is valid only until the caller returns to the event
+     * loop.
+     */
     public byte[] scratch(int bytes) {
         if (bytes > scratch.length) {
             scratch = new byte[bytes];
@@ -84,12 +87,12 @@ public final class LoopState {
         return scratch;
     }
 
-    /** The arguments of the request in execution. */
+    /** The arguments of the executing request. */
     public Args args() {
         return args;
     }
 
-    /** For one reply of the frontend's own. */
+    /** Returns the shared writer, reset for one reply that the frontend produces itself. */
     public RespWriter writer(int protocol) {
         if (writer.array().length > WRITER_KEPT_BYTES) {
             writer = new RespWriter(1024);
@@ -110,7 +113,7 @@ public final class LoopState {
         }
     }
 
-    /** The time at the beginning of this turn; reading the clock once a turn is precise enough for statistics. */
+    /** The start time of this iteration. One clock reading per iteration is precise enough for statistics. */
     public long turnNanos() {
         if (turnNanos == 0) {
             turnNanos = System.nanoTime();
@@ -119,12 +122,12 @@ public final class LoopState {
         return turnNanos;
     }
 
-    /** A connection begins with the commands that have arrived. */
+    /** Called when a connection starts to execute newly received commands. */
     public void commandsBegin() {
         readNanos = turnNanos == 0 ? turnNanos() : System.nanoTime();
     }
 
-    /** What the clock said then; 0 unless commands that have arrived are begun with. */
+    /** The clock reading taken by {@link #commandsBegin}; 0 unless newly received commands are being executed. */
     public long readNanos() {
         return readNanos;
     }
@@ -133,19 +136,19 @@ public final class LoopState {
         readNanos = 0;
     }
 
-    /** When the command in execution began, as well as that is known without looking twice. */
+    /** The approximate start time of the executing command, which reuses the last clock reading if there is one. */
     public long commandBegins() {
         return readNanos == 0 ? System.nanoTime() : readNanos;
     }
 
-    /** A command was carried out on the spot: the next one begins now. Returns what the clock says. */
+    /** Returns the current time after a command executed synchronously, and uses it as the start of the next one. */
     public long commandEnds() {
         long now = System.nanoTime();
         readNanos = readNanos == 0 ? 0 : now;
         return now;
     }
 
-    /** Has {@link LoopMember#endTurn} called at the end of this turn of the loop. */
+    /** Schedules {@link LoopMember#endTurn} for the end of this event loop iteration. */
     public void dirty(LoopMember connection) {
         dirty.add(connection);
         scheduleEnd();
@@ -169,8 +172,8 @@ public final class LoopState {
             try {
                 connection.endTurn();
             } catch (RuntimeException | Error e) {
-                // The others' replies must go out all the same, also when Netty has no memory left for this one.
-                log.error("client {} is closed because of a bug", connection.peer(), e);
+                // The other clients' replies must still be sent, even if Netty has no memory left for this one.
+                log.error("closing client {} after an internal error", connection.peer(), e);
                 connection.kill();
             }
         }
@@ -191,7 +194,7 @@ public final class LoopState {
         }
     }
 
-    /** Cuts connections, the one with most unread replies first, until those of the process fit into their memory. */
+    /** Closes connections, the one with the most unread output first, until the process is within its reply budget. */
     public void cutLargest(ReplyMemory memory) {
         while (memory.isExceeded()) {
             LoopMember largest = null;
@@ -204,12 +207,12 @@ public final class LoopState {
             if (largest == null || largest.unreadBytes() < CUT_MIN_BYTES) {
                 return;
             }
-            largest.cut(memory.bytes() + " bytes of replies, and of requests read before them, wait in this process,"
-                    + " most of all for this client");
+            largest.cut(memory.bytes() + " bytes of unread replies and read-ahead requests exceed the limit of this"
+                    + " process, and this client has the most");
         }
     }
 
-    /** Closes connections, the largest first, until those of the process fit into {@code maxmemory-clients}. */
+    /** Closes connections, the largest first, until the process is within {@code maxmemory-clients}. */
     public void evictLargest(ClientMemory memory) {
         while (memory.isExceeded()) {
             LoopMember largest = null;
@@ -223,7 +226,8 @@ public final class LoopState {
             if (largest == null) {
                 return;
             }
-            log.info("client {} is closed: all clients take {} bytes, more than maxmemory-clients, and this one most",
+            log.info(
+                    "evicting client {}: clients use {} bytes, more than maxmemory-clients, and this one uses the most",
                     largest.peer(), memory.bytes());
             stats.connectionsEvicted++;
             largest.evict();

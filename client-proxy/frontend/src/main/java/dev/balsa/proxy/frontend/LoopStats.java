@@ -3,10 +3,7 @@ package dev.balsa.proxy.frontend;
 import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.Arrays;
 
-/**
- * Counters of one event loop, written by it alone. Other threads read them as they happen to be: a figure may be a
- * moment old.
- */
+/** The counters of one event loop, which is their only writer. Other threads may read slightly stale values. */
 public final class LoopStats {
     long commands;
     public long reads;
@@ -66,12 +63,12 @@ public final class LoopStats {
         failed = new long[0];
     }
 
-    /** Of all requests from their arrival to their reply. */
+    /** The latency of all requests, from arrival to reply. */
     LatencyBuckets times() {
         return times;
     }
 
-    /** This loop's part of one command's figures: calls, nanoseconds, rejected, failed. */
+    /** Adds this loop's counters for one command to {@code sums}: calls, nanoseconds, rejected, failed. */
     void addTo(int command, long[] sums) {
         sums[0] += at(calls, command);
         sums[1] += at(nanos, command);

@@ -10,9 +10,8 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The clients that asked for MONITOR: each gets a line for each command that a client of this process had executed, as
- * redis-server writes it; passwords are left out. Thread-safe. Without monitors a command costs one look at an empty
- * list.
+ * The clients in MONITOR mode. Each receives one line, in redis-server's format, for every command of a client of this
+ * process; passwords are redacted. Thread-safe. Without monitors, the cost per command is one check of an empty list.
  */
 public final class Monitors {
     private final List<Client> monitors = new CopyOnWriteArrayList<>();
@@ -29,7 +28,7 @@ public final class Monitors {
         monitors.remove(client);
     }
 
-    /** Tells of a command that {@code client} had executed in {@code database}. */
+    /** Publishes a command that {@code client} executed in {@code database}. */
     public void publish(Client client, CommandEntry entry, Args args, int database) {
         boolean silent = entry.spec().has(CommandFlag.ADMIN) || entry.spec().has(CommandFlag.SKIP_MONITOR);
         if (!silent || entry.runsScript()) {
@@ -37,7 +36,7 @@ public final class Monitors {
         }
     }
 
-    /** Tells of a command that a script has called. */
+    /** Publishes a command that a script has called. */
     public void publishScriptCommand(Args args, int database) {
         publish("lua", args, database);
     }
@@ -63,7 +62,7 @@ public final class Monitors {
         return line.append("\r\n").toString();
     }
 
-    /** As Redis' sdscatrepr; {@code text} is Latin-1. */
+    /** Equivalent to Redis' sdscatrepr; {@code text} is Latin-1. */
     private static void quote(StringBuilder line, String text) {
         line.append('"');
         for (int i = 0; i < text.length(); i++) {

@@ -6,56 +6,56 @@ import dev.balsa.proxy.route.ReplySink;
 import java.util.function.Consumer;
 
 /**
- * What goes back to a client: replies in the order of the requests, and between them what nobody asked for. Called on
- * its event loop, but for what any thread may.
+ * The output side of a connection: replies in request order, interleaved with push messages. Methods must be called on
+ * its event loop unless they allow any thread.
  */
 public interface Outbox extends ReplySink {
     /**
-     * From now on nothing else is executed until a request that is awaited already is answered. Within a transaction it
-     * is EXEC that is awaited.
+     * Suspends execution until the given request, which is already registered, is answered. Within a transaction,
+     * execution waits for EXEC instead.
      */
     void alone(Pending pending);
 
     /**
-     * Ends the waiting of a blocking command, if there is one.
+     * Unblocks the client if it is in a blocking command.
      *
-     * @param heard told whether that, and nothing else, ended it
+     * @param heard receives true if this call, and nothing else, unblocked the client
      */
     void unblock(Unblock how, Consumer<Boolean> heard);
 
-    /** Requests without a reply. */
+    /** The number of unanswered requests. */
     int unanswered();
 
-    /** Where the oldest request without a reply stands; places count up for ever. */
+    /** The position of the oldest unanswered request. Positions increase monotonically. */
     long firstPlace();
 
-    /** Where the newest request stands, answered or not. */
+    /** The position of the newest request, answered or not. */
     long lastPlace();
 
-    /** Whether all that is unanswered are messages to channels, which do not wait for each other. */
+    /** True if all unanswered requests are Pub/Sub commands, which do not wait for each other. */
     boolean onlyMessagesAwaited();
 
     /**
-     * Sends something that is no reply, such as a message of a channel: after the replies that are complete or have
-     * begun, with this turn's flush or when the reply that has begun is complete. {@code bytes} are copied. CLIENT
-     * REPLY OFF does not hold it back.
+     * Sends a push message, such as a Pub/Sub message, after the replies that are complete or partially sent. It goes
+     * out with this iteration's flush, or when the partial reply completes. {@code bytes} are copied. CLIENT REPLY OFF
+     * does not suppress it.
      */
     void push(byte[] bytes, int offset, int length);
 
     /**
-     * As {@link #push}, after the replies to all that the client has asked for by now: a command's own messages come
-     * after its reply. Who waits for other clients gets them at once.
+     * Like {@link #push}, but after the replies to all requests received so far, so that a command's own messages
+     * follow its reply. A blocked client receives the message immediately.
      */
     void pushInTurn(byte[] bytes);
 
-    /** As {@link #push}, from any thread; the bytes must not change any more. */
+    /** Like {@link #push}, from any thread. The bytes must not be modified afterwards. */
     void pushFromAnyThread(byte[] bytes);
 
-    /** What is pushed from now on waits for {@link #releasePushes}: a client's own message comes after its reply. */
+    /** Defers push messages until {@link #releasePushes}, so that a client's own message follows its reply. */
     void holdPushes();
 
     void releasePushes();
 
-    /** What was given to it leaves now, not at the end of the turn. */
+    /** Sends the buffered output immediately instead of at the end of the iteration. */
     void flush();
 }

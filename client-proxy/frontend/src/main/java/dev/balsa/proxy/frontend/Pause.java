@@ -4,7 +4,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** CLIENT PAUSE: a time until which commands, or those that may write, are not executed. Thread-safe. */
+/** CLIENT PAUSE: suspends all commands, or those that may write, until a given time. Thread-safe. */
 public final class Pause {
     /** Immutable, replaced as a whole. */
     private record Span(long endNanos, boolean writesOnly) {}
@@ -15,7 +15,7 @@ public final class Pause {
     private volatile Span span = NONE;
     private volatile Consumer<Boolean> listener = _ -> {};
 
-    /** Who hears when a pause begins and when it is over. */
+    /** Sets the listener for the start and the end of a pause. */
     public void onChange(Consumer<Boolean> hears) {
         listener = hears;
     }
@@ -25,9 +25,9 @@ public final class Pause {
     }
 
     /**
-     * A pause that is on already is neither shortened nor made to let more through.
+     * Starts a pause. An active pause is neither shortened nor made less restrictive.
      *
-     * @param clock looks at the end whether it is over
+     * @param clock schedules the check for the end of the pause
      */
     public synchronized void start(long millis, boolean writesOnly, EventExecutor clock) {
         long wanted = Math.min(millis, LONGEST_MILLIS);
@@ -57,7 +57,7 @@ public final class Pause {
         }
     }
 
-    /** Milliseconds for which a command has to wait; 0: none. */
+    /** The time that a command must wait, in milliseconds; 0 if it is not paused. */
     public long millisLeft(boolean mayWrite) {
         Span now = span;
         if (now.equals(NONE) || now.writesOnly && !mayWrite) {

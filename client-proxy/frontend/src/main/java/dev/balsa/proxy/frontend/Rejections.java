@@ -10,31 +10,32 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a request is refused for before anyone executes it, with Redis' texts. Stateless. */
+/** The checks that reject a request before execution, with Redis' error texts. Stateless. */
 public final class Rejections {
-    /** Of a reply that no command's counters are for. */
+    /** The command index of a reply that is not counted for any command. */
     public static final int NO_INDEX = -1;
 
-    /** Stands for no command: of replies that are to nothing in particular. */
+    /** A placeholder entry for replies that belong to no command. */
     public static final CommandEntry NOTHING = new CommandEntry(
             new CommandSpec("NULL", -1, 0, 0, 0, 0, List.of(), List.of(), List.of(), CommandSpec.Doc.NONE),
             CommandEntry.Kind.SESSION, NO_INDEX, 0, false, false);
 
     /** A later request of the same connection was executed first. */
     public static final Request.Refusal OVERTAKEN =
-            new Request.Refusal.Busy("Refused for a moment, and a later command of this connection was executed");
+            new Request.Refusal.Busy(
+                    "Temporarily refused, and a later command of this connection has already been executed");
 
     private static final String NOAUTH = "NOAUTH Authentication required.";
     private static final String NO_DEBUG = "ERR DEBUG command not allowed. If the enable-debug-command option is set to"
             + " \"local\", you can run it from a local connection, otherwise you need to set this option in the"
             + " configuration file, and then restart the server.";
-    /** Redis' words: to it a monitor is a kind of replica. */
+    /** Redis' error text; Redis treats a monitor as a kind of replica. */
     private static final String MONITORS = "ERR Replica can't interact with the keyspace";
     private static final int SHOWN_BYTES = 128;
 
     private Rejections() {}
 
-    /** The error without its minus, or null: the request may be executed. */
+    /** Returns the error without its leading minus, or null if the request may be executed. */
     public static @Nullable String check(
             @Nullable CommandEntry entry, Args args, CommandIndex commands, Session session,
                     FrontendSettings settings) {
@@ -64,7 +65,7 @@ public final class Rejections {
 
     private static String unknown(Args args, @Nullable CommandEntry container) {
         if (container != null && container.debug()) {
-            // To Redis DEBUG is one command.
+            // Redis treats DEBUG as a single command.
             return "ERR unknown subcommand or wrong number of arguments for '" + shown(args, 1) + "'. Try DEBUG HELP.";
         }
         String advice = UnsupportedCommands.advice(shown(args, 0) + (container == null ? "" : " " + shown(args, 1)));
@@ -85,7 +86,7 @@ public final class Rejections {
         return "ERR unknown command '" + shown(args, 0) + "', with args beginning with: " + words;
     }
 
-    /** As much of a word as Redis repeats: up to a zero byte. */
+    /** The part of an argument that Redis echoes in errors: up to the first zero byte. */
     private static String shown(Args args, int i) {
         String word = args.text(i);
         int end = word.indexOf('\0') < 0 ? word.length() : word.indexOf('\0');

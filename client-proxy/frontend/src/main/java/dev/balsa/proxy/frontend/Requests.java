@@ -7,32 +7,34 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import java.util.function.Consumer;
 
-/** A client's requests, as those see it who answer them here or send them on. Called on the client's event loop. */
+/**
+ * The dispatch operations for components that answer or forward a client's requests. Called on the client's event loop.
+ */
 public interface Requests {
-    /** Answers by itself. */
+    /** Replies locally and immediately. */
     void answer(CommandEntry entry, Consumer<RespWriter> write);
 
-    /** A request that is answered later, before anything else is executed. */
+    /** Registers a request that is answered later. Nothing else is executed until then. */
     Pending alone(CommandEntry entry);
 
-    /** Sends a request to a group. False: it has to wait for others of this connection. */
+    /** Sends a request to a group. Returns false if it must wait for earlier requests of this connection. */
     boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink);
 
-    /** Whether CLIENT PAUSE holds the command up; then the connection goes on by itself. */
+    /** Returns whether CLIENT PAUSE delays the command. If so, a retry is scheduled. */
     boolean pauses(CommandEntry entry);
 
-    /** EXEC of what no group executes: answered later, before anything else is executed. */
+    /** Registers an EXEC that is not executed by a group. Nothing else is executed until it is answered. */
     Pending exec(CommandEntry entry, ReplySink sink);
 
-    /** Executes a command of a transaction that no group executes; its reply goes to {@code sink}. */
+    /** Executes a transaction's command that no group executes; its reply goes to {@code sink}. */
     void within(CommandEntry entry, Args args, ReplySink sink);
 
-    /** Whether a command of a transaction is executed: what came before the transaction was answered. */
+    /** True while a command of a transaction executes. All requests before the transaction have been answered then. */
     boolean isWithin();
 
-    /** Whether a transaction has memory for a command of so many bytes; else it is decoded again later. */
+    /** Returns whether a transaction has memory for a command of this size. If not, it is decoded again later. */
     boolean mayQueue(long bytes);
 
-    /** No request may have more bytes. */
+    /** The maximum size of a request, in bytes. */
     long longestBytes();
 }

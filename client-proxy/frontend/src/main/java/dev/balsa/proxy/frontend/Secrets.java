@@ -4,9 +4,11 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.config.ConfigFile;
 import java.util.Locale;
 
-/** Which arguments of commands are passwords, or rules with passwords in them: nobody is shown them. Stateless. */
+/**
+ * Identifies the command arguments that are passwords or rules containing them, which are never displayed. Stateless.
+ */
 public final class Secrets {
-    /** What is shown in their place. */
+    /** The text displayed in place of a secret. */
     public static final String SHOWN = "(redacted)";
 
     /** A pattern of CONFIG GET that matches no directive, and asks for secrets to be redacted. */
@@ -14,7 +16,7 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** Whether argument {@code i} is one. */
+    /** Returns whether argument {@code i} is a secret. */
     public static boolean isOne(Args args, int i) {
         if (i == 0 || args.length(0) > "MIGRATE".length()) {
             return false;

@@ -7,8 +7,8 @@ import dev.balsa.proxy.backend.Mode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has set up on its connection. Owned by the connection's loop; CLIENT LIST on other loops reads it as
- * it happens to be.
+ * The state of a client's connection. Owned by the connection's event loop; CLIENT LIST on other loops may read stale
+ * values.
  */
 public final class Session {
     /** CLIENT REPLY. */
@@ -29,7 +29,7 @@ public final class Session {
     private volatile boolean readOnly;
     private volatile boolean noEvict;
     private volatile boolean noTouch;
-    /** What few clients are or do, as bits: one look tells whether there is more to ask of a request. */
+    /** Flags for uncommon states, so that a single check decides whether a request needs further checks. */
     private volatile int unusual;
     private volatile String name = "";
     private volatile String libName = "";
@@ -37,7 +37,7 @@ public final class Session {
     private Replies replies = Replies.ON;
     private @Nullable String strangersError;
 
-    /** @param local whether the client is on this machine */
+    /** @param local true if the client is on this machine */
     public Session(Mode mode, boolean local, Users users) {
         this.mode = mode;
         this.local = local;
@@ -50,16 +50,14 @@ public final class Session {
         unusual = on ? unusual | bit : unusual & ~bit;
     }
 
-    /**
-     * Whether it is logged in and no stranger, has not asked for MONITOR, listens to nothing and is in no transaction.
-     */
+    /** True if the client is authenticated and admitted, and is not monitoring, subscribed or in a transaction. */
     public boolean isUsual() {
         return unusual == 0;
     }
 
     /**
-     * What is answered to a client that is served only as another process of the cluster, which it has not shown to be
-     * yet; null: it is served.
+     * The error for a client that is admitted only if it authenticates as a process of the cluster, and has not done so
+     * yet. Null if the client is admitted.
      */
     public @Nullable String strangersError() {
         return strangersError;
@@ -70,7 +68,7 @@ public final class Session {
         set(STRANGER, true);
     }
 
-    /** RESET: as after connecting; what library it is stays known. */
+    /** RESET: restores the state of a new connection, except for the library name and version. */
     public void reset() {
         database = 0;
         protocol = 2;
@@ -83,7 +81,7 @@ public final class Session {
         replies = Replies.ON;
     }
 
-    /** Whether it asked for MONITOR. */
+    /** True in MONITOR mode. */
     public boolean monitors() {
         return (unusual & MONITORS) != 0;
     }
@@ -92,7 +90,7 @@ public final class Session {
         set(MONITORS, on);
     }
 
-    /** Whether it listens to channels. */
+    /** True if the client has subscriptions. */
     public boolean listens() {
         return (unusual & LISTENS) != 0;
     }
@@ -101,7 +99,7 @@ public final class Session {
         set(LISTENS, any);
     }
 
-    /** Whether MULTI was said. */
+    /** True between MULTI and the end of the transaction. */
     public boolean isInTransaction() {
         return (unusual & IN_TRANSACTION) != 0;
     }
@@ -114,7 +112,7 @@ public final class Session {
         return mode;
     }
 
-    /** Whether DEBUG may be used. */
+    /** Returns whether the client may use DEBUG. */
     public boolean mayDebug(FrontendSettings settings) {
         return switch (settings.debugAccess()) {
             case NO -> false;
@@ -143,17 +141,17 @@ public final class Session {
         return (unusual & ANONYMOUS) == 0;
     }
 
-    /** Whether it has to say who it is before it may do anything else. */
+    /** True if the client must authenticate before it can run other commands. */
     boolean mustAuthenticate() {
         return !authenticated() && users.mustAuthenticate();
     }
 
-    /** Whose rights the connection has. */
+    /** The account whose permissions apply to the connection. */
     public Account account() {
         return account;
     }
 
-    /** The connection has proven to be this user. */
+    /** Records a successful authentication as this user. */
     public void login(Account as) {
         account = as;
         strangersError = null;
@@ -201,7 +199,9 @@ public final class Session {
         libName = value;
     }
 
-    /** Whether the client is a frontend, which tells the outcomes of its clients' commands apart. */
+    /**
+     * True if the client is another frontend, which handles the outcome of each of its clients' commands separately.
+     */
     public boolean isFrontend() {
         return mode == Mode.CLUSTER && libName.equals(InternalCommand.PROXY_LIBRARY) && account().user().unrestricted();
     }
@@ -222,12 +222,12 @@ public final class Session {
         replies = value;
     }
 
-    /** Whether the next request's reply goes nowhere. */
+    /** True if the reply to the next request is suppressed. */
     public boolean silent() {
         return replies == Replies.OFF || replies == Replies.SKIP_THIS;
     }
 
-    /** A command was executed: SKIP means the one after it. */
+    /** Advances the CLIENT REPLY SKIP state after a command. SKIP applies to the command that follows it. */
     public void commandDone() {
         if (replies == Replies.SKIP_THIS) {
             replies = Replies.ON;

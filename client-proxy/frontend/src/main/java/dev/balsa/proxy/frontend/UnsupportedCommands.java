@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * the command table, because clients conclude from COMMAND that a feature exists. Immutable.
  */
 public final class UnsupportedCommands {
-    /** By a pattern for the name in upper case, with the subcommand behind a space. */
+    /** Keyed by a pattern for the upper-case name, with any subcommand after a space. */
     private static final Map<Pattern, String> ADVICE = Map.ofEntries(
             row("AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
                     + "|SCAN|SEEK|SET)", "arrays are not supported. Use a list or a hash"),

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A command that waits for other clients. Immutable.
+ * A command in which a client is blocked. Immutable.
  *
- * @param args its own, nobody else's
+ * @param args a private copy
  */
 public record Waiting(CommandEntry entry, int database, Args args) {
     /** Adds the keys that it waits for, each with its database. */
@@ -20,7 +20,7 @@ public record Waiting(CommandEntry entry, int database, Args args) {
         keys().forEach(name -> to.add(List.of(database, ByteBuffer.wrap(name))));
     }
 
-    /** Whether it names a key, in whatever database. */
+    /** Returns whether the command has this key, in any database. */
     public boolean names(byte[] key) {
         return keys().stream().anyMatch(name -> Arrays.equals(name, key));
     }
@@ -31,7 +31,7 @@ public record Waiting(CommandEntry entry, int database, Args args) {
         return names;
     }
 
-    /** Whether it ends, too, when its key is gone. */
+    /** True if deleting the key also unblocks the command. */
     boolean endsWithoutKey() {
         return entry.name().equals("xreadgroup");
     }

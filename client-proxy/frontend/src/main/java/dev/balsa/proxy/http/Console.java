@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page for people, and the WebSocket behind it: a client of RESP like any other, with the rights of who logs in
- * there. Owned by the port's loop.
+ * The web console and its WebSocket, which is an ordinary RESP client with the permissions of the user who logs in.
+ * Owned by the port's event loop.
  */
 final class Console {
     static final String SOCKET = "/resp";
@@ -34,20 +34,20 @@ final class Console {
     private final ConsoleFiles files = new ConsoleFiles();
     private final Consumer<Channel> left;
 
-    /** @param left told which connection speaks HTTP no more */
+    /** @param left notified when a connection is upgraded from HTTP to a WebSocket */
     Console(HttpConfig config, Consumer<Channel> left) {
         this.guard = new ConsoleGuard(config);
         this.left = left;
     }
 
-    /** The file of the page that stands at a path; null: none does. */
+    /** Returns the console file at a path, or null if there is none. */
     @Nullable Answer file(String path, HttpHeaders headers) {
         Answer file = files.get(path, headers.containsValue(HttpHeaderNames.ACCEPT_ENCODING, "gzip", true));
         Answer foreign = file == null ? null : guard.page(headers);
         return foreign == null ? file : foreign;
     }
 
-    /** Why a request cannot become a WebSocket; null: it can. */
+    /** Returns the error response if the request cannot be upgraded to a WebSocket, otherwise null. */
     @Nullable Answer refusal(HttpRequest request, Channel client, Frontend frontend) {
         HttpHeaders headers = request.headers();
         boolean asks = request.method().equals(HttpMethod.GET)
@@ -57,10 +57,10 @@ final class Console {
                 && WebSocketVersion.V13.toHttpHeaderValue()
                         .contentEquals(headers.get(HttpHeaderNames.SEC_WEBSOCKET_VERSION, ""));
         return asks ? guard.commands(headers, ClientIdentity.isLocal(client), frontend)
-                : Answer.of(426, "this is a WebSocket for the console");
+                : Answer.of(426, "this path is the console's WebSocket; an upgrade is required");
     }
 
-    /** Goes on in RESP. The whole request has been read. */
+    /** Upgrades the connection to RESP over WebSocket. The whole request must have been read. */
     void open(HttpRequest request, Channel client, Frontend frontend) {
         var whole = new DefaultFullHttpRequest(request.protocolVersion(), request.method(), request.uri(),
                 Unpooled.EMPTY_BUFFER, request.headers(), EmptyHttpHeaders.INSTANCE);

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The console's page as it lies in the jar. Thread-safe. */
+/** The console's static files, served from the jar. Thread-safe. */
 final class ConsoleFiles {
     private static final Pattern NAME = Pattern.compile("/(?:[a-z]+/)?[a-z][a-z-]*(?:\\.module)?\\.(js|css|html|svg)");
     private static final Map<String, String> TYPES = Map.of(
@@ -19,13 +19,13 @@ final class ConsoleFiles {
             "html", "text/html; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Those that were asked for, packed. */
+    /** A cache of the gzip-compressed files. */
     private final Map<String, Answer> packed = new ConcurrentHashMap<>();
 
     /**
-     * The file at a path; null: there is none.
+     * Returns the file at a path, or null if there is none.
      *
-     * @param packs whether the browser takes it packed
+     * @param packs true if the browser accepts gzip
      */
     @Nullable Answer get(String path, boolean packs) {
         String name = path.equals("/") ? "/index.html" : path;

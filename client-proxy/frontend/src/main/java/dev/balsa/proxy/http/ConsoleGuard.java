@@ -10,8 +10,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may open the console. A browser runs pages of anybody and can reach what its user can reach: so the page must be
- * ours, under a name that is ours, and no password is typed where others could read it. Immutable.
+ * Access control for the console. A browser runs untrusted pages that can reach whatever its user can reach. The
+ * request must therefore come from the console's own origin under an allowed host name, and no password may cross the
+ * network in plaintext. Immutable.
  */
 final class ConsoleGuard {
     private final HttpConfig config;
@@ -20,21 +21,22 @@ final class ConsoleGuard {
         this.config = config;
     }
 
-    /** Why the page is not for this browser; null: it is. A name that somebody else rules may point here, too. */
+    /** Validates the Host header against DNS rebinding. Returns the error response, or null if it is allowed. */
     @Nullable Answer page(HttpHeaders headers) {
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() != 1) {
-            return Answer.of(400, "a request has one Host");
+            return Answer.of(400, "a request must have exactly one Host header");
         }
         String name = name(hosts.getFirst());
         return isAddress(name) || name.equals("localhost") || config.hosts().contains(name) ? null
-                : Answer.of(403, "the console is not opened by this name: add it to http-hosts, or use an IP address");
+                : Answer.of(403,
+                        "this host name is not allowed for the console: add it to http-hosts, or use an IP address");
     }
 
     /**
-     * Why commands are not taken from this page; null: they are.
+     * Returns the error response if commands are not accepted from this page, otherwise null.
      *
-     * @param local whether the browser is on this machine
+     * @param local true if the browser is on this machine
      */
     @Nullable Answer commands(HttpHeaders headers, boolean local, Frontend frontend) {
         Answer foreign = page(headers);
@@ -46,27 +48,27 @@ final class ConsoleGuard {
         }
         User user = frontend.users().defaultAccount().user();
         if (user.enabled() && user.noPassword() && (!local || isHandedOn(headers))) {
-            return Answer.of(403, "without a password the console answers on this machine only: set requirepass, "
+            return Answer.of(403, "without a password the console accepts local connections only: set requirepass, "
                     + "or open it through ssh -L");
         }
         return local || config.tls() || config.plain() ? null
-                : Answer.of(403, "a password would cross the network in the clear: set http-tls yes, "
-                        + "or http-allow-plaintext-auth yes if a proxy in front speaks TLS");
+                : Answer.of(403, "a password would cross the network in plaintext: set http-tls yes, "
+                        + "or http-allow-plaintext-auth yes if a reverse proxy terminates TLS");
     }
 
-    /** What a proxy says that hands requests of others on. */
+    /** Returns whether the request has the headers of a reverse proxy. */
     private static boolean isHandedOn(HttpHeaders headers) {
         return headers.contains("x-forwarded-for") || headers.contains("forwarded") || headers.contains("via");
     }
 
-    /** Browsers say truly where a page is from, and a page cannot change that. */
+    /** The browser sets the Origin header, and a page cannot forge it. */
     private static boolean isOwnPage(HttpHeaders headers) {
         String origin = headers.get(HttpHeaderNames.ORIGIN, "");
         String host = headers.get(HttpHeaderNames.HOST, "");
         return origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
     }
 
-    /** Without the port, and without the brackets of IPv6. */
+    /** Returns the host name without the port and without IPv6 brackets. */
     private static String name(String host) {
         int end = host.startsWith("[") ? host.indexOf(']') : host.indexOf(':');
         String name = end < 0 ? host : host.substring(0, end);

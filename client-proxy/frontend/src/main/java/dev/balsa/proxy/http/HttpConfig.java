@@ -6,16 +6,16 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Where a process answers by HTTP. Immutable.
+ * The configuration of the HTTP port. Immutable.
  *
- * @param port 0: nowhere
- * @param bind addresses; {@code *} is every one; a leading minus: leave it out if it is not there
- * @param tls with the certificates that clients see; in the clear without it
- * @param plain whether the console takes passwords in the clear from other machines
- * @param hosts names by which browsers may open the console, beside localhost and IP addresses; in lower case
+ * @param port 0 disables it
+ * @param bind addresses; {@code *} means all; an address with a leading minus is skipped if it is unavailable
+ * @param tls true to use TLS with the certificates of the client ports; otherwise plaintext
+ * @param plain true if the console accepts plaintext passwords from other machines
+ * @param hosts lower-case names under which browsers may open the console, besides localhost and IP addresses
  */
 public record HttpConfig(int port, List<String> bind, boolean tls, boolean plain, Set<String> hosts) {
-    /** @param values of the directives that begin with {@code http-} */
+    /** @param values looks up the {@code http-} directives */
     public static HttpConfig of(UnaryOperator<String> values) {
         return new HttpConfig(Integer.parseInt(values.apply("http-port")),
                 List.of(values.apply("http-bind").split(" +", -1)), values.apply("http-tls").equals("yes"),

@@ -26,15 +26,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection: a request, its answer, and the next one. Who sends no whole request in time, or does not take the
- * answer, is let go. Owned by the port's loop.
+ * One HTTP connection, which handles one request at a time. A client that does not send a complete request or read the
+ * response in time is disconnected. Owned by the port's event loop.
  */
 final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private static final int FIRST_REQUEST_SECONDS = 10;
     private static final int NEXT_REQUEST_SECONDS = 75;
     private static final int ANSWER_SECONDS = 10;
     private static final int LATE_SECONDS = 5;
-    private static final Answer LATE = Answer.of(503, "the figures have not come for " + LATE_SECONDS + " s");
+    private static final Answer LATE = Answer.of(503, "timeout: no metrics or status within " + LATE_SECONDS + " s");
 
     private static final String CONTENT_POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; "
             + "img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -77,11 +77,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 socket = null;
                 openSocket(ctx, asked);
             }
-            // What a body holds is of no interest.
+            // Request bodies are ignored.
             return;
         }
         if (answering) {
-            // Nobody who looks after a process sends several requests at once.
+            // Pipelining is not supported; monitoring clients do not use it.
             var _ = ctx.close();
             return;
         }
@@ -91,7 +91,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         if (wrong != null) {
             answer(ctx, request, malformed(wrong), false);
         } else if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            answer(ctx, request, Answer.of(405, "only GET is answered here: nothing can be changed"), false);
+            answer(ctx, request, Answer.of(405, "only GET and HEAD are allowed"), false);
         } else {
             get(ctx, request, request.uri().split("\\?", 2)[0]);
         }
@@ -108,13 +108,13 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             var _ = pages.get(path, request.headers().get(HttpHeaderNames.AUTHORIZATION), address(ctx))
                     .copy().completeOnTimeout(LATE, LATE_SECONDS, TimeUnit.SECONDS)
                     .whenCompleteAsync((answer, failure) -> answer(ctx, request,
-                            failure == null ? answer : Answer.of(500, "this failed"), lasting), ctx.executor());
+                            failure == null ? answer : Answer.of(500, "internal error"), lasting), ctx.executor());
         }
     }
 
     private void openSocket(ChannelHandlerContext ctx, HttpRequest request) {
         Frontend frontend = pages.frontend();
-        Answer refusal = frontend == null ? Answer.of(503, "this process serves no clients now")
+        Answer refusal = frontend == null ? Answer.of(503, "this process is not serving clients")
                 : console.refusal(request, ctx.channel(), frontend);
         if (refusal != null || frontend == null) {
             answer(ctx, request, Objects.requireNonNull(refusal), false);
@@ -124,9 +124,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private static Answer malformed(Throwable wrong) {
-        return wrong instanceof TooLongHttpLineException ? Answer.of(414, "the address is too long")
+        return wrong instanceof TooLongHttpLineException ? Answer.of(414, "the URL is too long")
                 : wrong instanceof TooLongHttpHeaderException ? Answer.of(431, "the headers are too long")
-                : Answer.of(400, "this is no HTTP request");
+                : Answer.of(400, "malformed HTTP request");
     }
 
     private static boolean hasBody(HttpRequest request) {
@@ -156,7 +156,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
             case 405 -> headers.set(HttpHeaderNames.ALLOW, "GET, HEAD");
             case 426 -> headers.set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
             default -> {
-                // Nothing more to say.
+                // No additional headers.
             }
         }
         HttpUtil.setKeepAlive(response, lasting);
@@ -173,7 +173,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
-    /** The connection goes on without HTTP. */
+    /** Called when the connection is upgraded to a WebSocket. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         stopWaiting();
@@ -187,7 +187,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A client that hangs up, or speaks something else.
+        // The client disconnected or uses another protocol.
         var _ = ctx.close();
     }
 }

@@ -29,11 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers by HTTP for those who look after a process: probes, Prometheus, and people at the console. It can be opened
- * before clients are served, so that nobody takes a process that loads its data for a dead one.
+ * The HTTP port for probes, Prometheus and the web console. It can be opened before clients are served, so that a
+ * process that is loading its data is not mistaken for a dead one.
  *
- * <p>Thread-safe. It has two threads of its own and none of the clients': one for the connections, those of the console
- * too, and one that may wait for figures. So /livez is answered whatever a figure waits for.
+ * <p>Thread-safe. It uses two threads of its own and none of the clients' event loops: one for all connections,
+ * including the console's, and one that may block while collecting metrics. /livez therefore responds even if a metric
+ * blocks.
  */
 public final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
@@ -50,7 +51,7 @@ public final class HttpPort implements AutoCloseable {
     private final Pages pages;
     private final Console console;
     private final List<Channel> listening = new ArrayList<>();
-    /** Those that have been open for longest first. Owned by the loop. */
+    /** The open connections, oldest first. Owned by the event loop. */
     private final Set<Channel> connections = new LinkedHashSet<>();
 
     private HttpPort(HttpConfig config, EventLoopGroup clients, Tls tls) {
@@ -60,18 +61,18 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /**
-     * Listens.
+     * Opens the port.
      *
-     * @param tls has certificates if {@code config} wants them
-     * @param clients the loops that /livez is about
-     * @return null: {@code config} wants no port
+     * @param tls must have certificates if {@code config} enables TLS
+     * @param clients the event loops that /livez checks
+     * @return null if {@code config} disables the port
      * @throws IOException if an address cannot be bound; the message names it
      */
     public static @Nullable HttpPort open(HttpConfig config, Tls tls, EventLoopGroup clients) throws IOException {
         return config.port() == 0 ? null : listen(config, tls, clients);
     }
 
-    /** As {@link #open}, but port 0 is any free one. */
+    /** Like {@link #open}, but port 0 means any free port. */
     static HttpPort listen(HttpConfig config, Tls tls, EventLoopGroup clients) throws IOException {
         HttpPort port = new HttpPort(config, clients, tls);
         try {
@@ -102,7 +103,7 @@ public final class HttpPort implements AutoCloseable {
         if (bound.isSuccess()) {
             listening.add(bound.channel());
         } else if (Bind.isOptional(name)) {
-            log.debug("no HTTP on {}: {}", address, bound.cause().getMessage());
+            log.debug("not listening for HTTP on {}: {}", address, bound.cause().getMessage());
         } else {
             throw new IOException("http-port: cannot listen on " + address + ": " + bound.cause().getMessage(),
                     bound.cause());
@@ -111,7 +112,7 @@ public final class HttpPort implements AutoCloseable {
 
     private void accept(Channel client, Tls.@Nullable Accepting tls) {
         if (connections.size() >= CONNECTIONS_MAX) {
-            // Whoever holds connections must not keep probes out.
+            // Close the oldest connection, so that held connections cannot lock out probes.
             var _ = connections.iterator().next().close();
         }
         connections.add(client);
@@ -125,17 +126,17 @@ public final class HttpPort implements AutoCloseable {
                 new HttpExchange(pages, console));
     }
 
-    /** Clients are served from now on. */
+    /** Called when the process starts to serve clients. */
     public void serve(MetricsSource figures, Frontend frontend) {
         pages.serve(figures, frontend);
     }
 
-    /** The process is about to end: clients are better sent elsewhere. */
+    /** Called when the process begins to shut down; readiness checks fail from then on. */
     public void leave() {
         pages.leave();
     }
 
-    /** Where it listens, of the first address. */
+    /** The listening port of the first bind address. */
     public int port() {
         return ((InetSocketAddress) listening.getFirst().localAddress()).getPort();
     }

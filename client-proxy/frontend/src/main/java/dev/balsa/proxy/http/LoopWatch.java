@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the event loops that serve clients turn: each is given a task that does nothing, a second after it has run
- * the one before. Thread-safe: the counters have one writer each.
+ * A watchdog for the event loops that serve clients. Each loop is given a no-op task a second after it has run the
+ * previous one. Thread-safe: each counter has a single writer.
  */
 final class LoopWatch implements AutoCloseable {
     private static final int PERIOD_MILLIS = 1_000;
-    /** Far beyond what any command takes: whoever asks may end the process for it. */
+    /** Far longer than any command takes, because a failed liveness probe may kill the process. */
     private static final int STUCK_SECONDS = 30;
 
     private final LongSupplier nanos;
@@ -25,7 +25,7 @@ final class LoopWatch implements AutoCloseable {
     private final LatencyBuckets delays = new LatencyBuckets();
     private final Future<?> timer;
 
-    /** One loop. Sent by the watching thread, answered by the loop. */
+    /** The heartbeat task of one event loop. Submitted by the watching thread and run by the loop. */
     private final class Beat implements Runnable {
         private final EventExecutor loop;
         private volatile long sentNanos;
@@ -42,7 +42,7 @@ final class LoopWatch implements AutoCloseable {
                 try {
                     loop.execute(this);
                 } catch (RejectedExecutionException _) {
-                    // The process ends.
+                    // The process is shutting down.
                     waiting = false;
                 }
             }
@@ -60,7 +60,7 @@ final class LoopWatch implements AutoCloseable {
         }
     }
 
-    /** @param watching the thread that gives out the tasks */
+    /** @param watching the thread that submits the tasks */
     LoopWatch(EventExecutorGroup loops, EventExecutor watching) {
         this(loops, watching, System::nanoTime);
     }
@@ -72,18 +72,18 @@ final class LoopWatch implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** What is wrong, in one sentence; null: every loop turns. */
+    /** Returns a one-sentence description of a stalled event loop, or null if all are running. */
     @Nullable String stuck() {
         for (int i = 0; i < beats.size(); i++) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(beats.get(i).heldNanos());
             if (seconds >= STUCK_SECONDS) {
-                return "event loop " + (i + 1) + " of " + beats.size() + " has been held up for " + seconds + " s";
+                return "event loop " + (i + 1) + " of " + beats.size() + " has been stalled for " + seconds + " s";
             }
         }
         return null;
     }
 
-    /** How long the tasks had to wait for their turn. */
+    /** The distribution of the tasks' queueing delays. */
     LatencyBuckets delays() {
         return delays;
     }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Who may read figures: whoever may run INFO, as the same users with the same passwords. Stateless. */
+/** Access control for metrics: any ACL user that may run INFO may read them, with its usual password. Stateless. */
 final class MetricsAccess {
     private static final Args INFO = Args.of("INFO");
     private static final String SCHEME = "Basic ";
@@ -18,20 +18,20 @@ final class MetricsAccess {
     private MetricsAccess() {}
 
     /**
-     * Null if the client may read.
+     * Returns the error response, or null if the client may read metrics.
      *
-     * @param authorization the header; null: there is none, so it is the default user if that needs no password
-     * @param client for ACL LOG
+     * @param authorization the header; if null, the default user applies, provided it needs no password
+     * @param client the client's address, for ACL LOG
      */
     static @Nullable Answer refusal(Frontend frontend, @Nullable String authorization, String client) {
         if (authorization == null) {
             User user = frontend.users().defaultAccount().user();
             return user.enabled() && user.noPassword() ? refusal(frontend, user)
-                    : who("a user and a password are needed");
+                    : who("a user and a password are required");
         }
         String[] words = words(authorization);
         if (words == null) {
-            return who("only basic authentication is understood");
+            return who("only basic authentication is supported");
         }
         String name = words[0].isEmpty() ? User.DEFAULT : words[0];
         Account account = frontend.users().authenticate(name, words[1].getBytes(StandardCharsets.ISO_8859_1));
@@ -49,10 +49,10 @@ final class MetricsAccess {
     }
 
     private static Answer who(String why) {
-        return Answer.of(401, why + ": whoever may run INFO may read this");
+        return Answer.of(401, why + ": log in as a user that may run INFO");
     }
 
-    /** User and password, one char a byte; null if there are none. */
+    /** Returns the user name and password as Latin-1 strings, or null if the header has none. */
     private static String @Nullable [] words(String authorization) {
         if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return null;

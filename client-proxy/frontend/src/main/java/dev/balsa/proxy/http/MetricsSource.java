@@ -3,11 +3,11 @@ package dev.balsa.proxy.http;
 import dev.balsa.proxy.metrics.MetricsText;
 import org.jspecify.annotations.Nullable;
 
-/** What a process says of itself. Thread-safe; asked on a thread that may wait, one question at a time. */
+/** The metrics and readiness of a process. Thread-safe; called one call at a time, on a thread that may block. */
 public interface MetricsSource {
-    /** One sentence that says why clients are better sent elsewhere now; null: they are served. */
+    /** Returns one sentence on why the process is not ready for clients, or null if it is ready. */
     @Nullable String unready();
 
-    /** Writes everything for Prometheus. */
+    /** Writes all Prometheus metrics. */
     void write(MetricsText text);
 }

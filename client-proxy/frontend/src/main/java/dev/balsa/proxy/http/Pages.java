@@ -11,19 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** What stands at which path. Owned by the port's loop, but for {@link #serve} and {@link #leave}. */
+/** Maps paths to responses. Owned by the port's event loop, except for {@link #serve} and {@link #leave}. */
 final class Pages {
     private static final Answer ALIVE = Answer.of(200, "alive");
     private static final Answer READY = Answer.of(200, "ready");
 
     private static final List<Metric<Pages>> OWN = List.of(
             Metric.histogram("balsa_loop_delay_seconds",
-                    "How long a task waits for its turn in an event loop, looked at every second.",
+                    "Queueing delay of a task in an event loop, sampled every second.",
                     pages -> pages.loops.delays()),
-            Metric.gauge("balsa_certificate_expiry_timestamp_seconds", "When the certificate for TLS ends.",
+            Metric.gauge("balsa_certificate_expiry_timestamp_seconds",
+                    "Expiry time of the TLS certificate, in Unix seconds.",
                     Pages::certificateExpirySeconds));
 
-    /** Who is asked, once the process has somebody. */
+    /** The data sources, available once the process serves clients. */
     private record Served(MetricsSource figures, Frontend frontend) {}
 
     private final LoopWatch loops;
@@ -33,7 +34,7 @@ final class Pages {
     private volatile @Nullable Served served;
     private volatile String absent = "this process is starting";
 
-    /** @param maker one thread that may wait */
+    /** @param maker a single thread that may block */
     Pages(LoopWatch loops, Tls certificates, Executor maker) {
         this.loops = loops;
         this.certificates = certificates;
@@ -41,28 +42,28 @@ final class Pages {
         this.metrics = new SharedAnswer(this::metrics, maker);
     }
 
-    /** From now on clients are served, and there are figures. */
+    /** Called when the process starts to serve clients and metrics become available. */
     void serve(MetricsSource figures, Frontend frontend) {
         served = new Served(figures, frontend);
     }
 
-    /** From now on clients are better sent elsewhere. */
+    /** Called when the process begins to shut down; readiness checks fail from then on. */
     void leave() {
         absent = "this process is stopping";
         served = null;
     }
 
-    /** Who serves clients; null: nobody does now. */
+    /** The frontend, or null while the process does not serve clients. */
     @Nullable Frontend frontend() {
         Served now = served;
         return now == null ? null : now.frontend;
     }
 
     /**
-     * The answer to a GET.
+     * Returns the response to a GET.
      *
-     * @param authorization the header, null: none
-     * @param client its address
+     * @param authorization the header, or null
+     * @param client the client's address
      */
     CompletableFuture<Answer> get(String path, @Nullable String authorization, String client) {
         return switch (path) {
@@ -70,7 +71,7 @@ final class Pages {
             case "/readyz" -> readiness.get().thenApply(answer -> redactedFor(answer, authorization, client));
             case "/metrics" -> metrics(authorization, client);
             default -> CompletableFuture.completedFuture(
-                    Answer.of(404, "there is nothing here: try /, /livez, /readyz or /metrics"));
+                    Answer.of(404, "not found: try /, /livez, /readyz or /metrics"));
         };
     }
 
@@ -85,12 +86,13 @@ final class Pages {
         return why == null ? READY : Answer.of(503, why);
     }
 
-    /** Probes need no password, but the reason is a figure like others. */
+    /** Probes need no password, but the reason for a failure is protected like the metrics. */
     private Answer redactedFor(Answer answer, @Nullable String authorization, String client) {
         Served now = served;
         boolean told = answer.status() == 200 || now == null
                 || MetricsAccess.refusal(now.frontend, authorization, client) == null;
-        return told ? answer : Answer.of(answer.status(), "not ready: whoever may run INFO is told why");
+        return told ? answer : Answer.of(answer.status(),
+                "not ready: log in as a user that may run INFO to see the reason");
     }
 
     private CompletableFuture<Answer> metrics(@Nullable String authorization, String client) {

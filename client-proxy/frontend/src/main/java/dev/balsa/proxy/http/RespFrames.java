@@ -15,10 +15,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 
-/**
- * A WebSocket as a stream of bytes: a request or a reply may begin in one frame and end in another. Owned by its
- * connection's loop.
- */
+/** Adapts a WebSocket to a byte stream: a request or a reply may span frames. Owned by the connection's event loop. */
 final class RespFrames extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -52,7 +49,7 @@ final class RespFrames extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof CorruptedFrameException) {
-            // The decoder has said goodbye.
+            // The decoder has already sent a close frame.
             var _ = ctx.close();
         } else {
             ctx.fireExceptionCaught(cause);

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An answer that is made once for all who ask within a second, however many they are. Owned by the port's loop; the
- * answer is made on another thread.
+ * A response that is computed once and shared by all requests within a second. Owned by the port's event loop; the
+ * response is computed on another thread.
  */
 final class SharedAnswer {
     private static final Logger log = LoggerFactory.getLogger(SharedAnswer.class);
@@ -41,8 +41,8 @@ final class SharedAnswer {
         try {
             return source.get();
         } catch (RuntimeException e) {
-            log.error("an answer to HTTP failed", e);
-            return Answer.of(500, "this failed, and the log says why");
+            log.error("failed to build an HTTP response", e);
+            return Answer.of(500, "internal error; see the log");
         }
     }
 }

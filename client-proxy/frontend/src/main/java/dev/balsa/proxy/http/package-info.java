@@ -1,4 +1,4 @@
-/** The port for people and machines that look after a process: whether it is alive and ready, and its figures. */
+/** The HTTP port for operators and monitoring: liveness, readiness, metrics and the web console. */
 @NullMarked
 package dev.balsa.proxy.http;
 

@@ -1,6 +1,6 @@
 package dev.balsa.proxy.pubsub;
 
-/** What a subscription is to. Names of different kinds have nothing to do with each other. */
+/** The kind of a subscription. Each kind has its own namespace. */
 public enum ChannelKind {
     /** SUBSCRIBE. */
     CHANNEL("subscribe", "unsubscribe", "message"),

@@ -4,7 +4,7 @@ import dev.balsa.proto.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The bytes of a channel's name or of a pattern, as a key of tables. Immutable: nobody changes the bytes. */
+/** The bytes of a channel name or pattern, as a map key. Immutable: the bytes must not be modified. */
 public final class ChannelName {
     private final byte[] bytes;
     private final int hash;

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
  *     publisher ──► node A ──► clients of A
  *                       └────► one link for each process with a subscriber ──► its clients
  *
- * It is published in one node, which gives it to its own clients and to links of other fronts that are subscribed there
- * like any client. What comes over a link goes to clients and to no other link. A front asks every node for what its
- * own clients listen to (MessageSource), so a node sends only where someone is interested. Order of a publisher is that
- * of its node's loop, of each link, and of each loop here.
+ * A message is published on one node, which delivers it to its own clients and to the links of other frontends, which
+ * subscribe there like any client. A message received over a link is delivered to clients only, never to another link.
+ * A frontend subscribes on every node to the channels of its own clients (MessageSource), so a node sends only to
+ * processes with subscribers. A publisher's order is preserved by its node's event loop, by each link, and by each
+ * event loop here.
  */
 
 /**
- * The channels of a process and who listens to them. Thread-safe: each event loop owns the table of its connections,
- * sums are kept beside them.
+ * The channels of a process and their subscribers. Thread-safe: each event loop owns the table of its connections, and
+ * the totals are kept separately.
  */
 public final class Channels {
     /** Subscribers of one name in this process. */
@@ -47,7 +48,7 @@ public final class Channels {
         }
     }
 
-    /** Who is told what this process's clients listen to; set before there are any. */
+    /** Sets the source that is notified of the local clients' subscriptions. Must be called before there are any. */
     public void source(MessageSource from) {
         source = from;
     }
@@ -77,7 +78,7 @@ public final class Channels {
         });
     }
 
-    /** Takes {@link #want} back. */
+    /** Reverts {@link #want}. */
     public void unwant(ChannelKind kind, ChannelName name, boolean frontend) {
         of(kind).computeIfPresent(name, (_, count) -> {
             if (!frontend && count.clients == 1) {
@@ -89,12 +90,12 @@ public final class Channels {
         });
     }
 
-    /** From now on messages are delivered. Called on the subscriber's loop. */
+    /** Starts the delivery of messages. Called on the subscriber's event loop. */
     public void add(EventLoop loop, ChannelKind kind, ChannelName name, Subscriber subscriber) {
         loop(loop).add(kind, name, subscriber);
     }
 
-    /** No more messages are delivered. Called on the subscriber's loop. */
+    /** Stops the delivery of messages. Called on the subscriber's event loop. */
     public void remove(EventLoop loop, ChannelKind kind, ChannelName name, Subscriber subscriber) {
         loop(loop).remove(kind, name, subscriber);
     }
@@ -102,10 +103,10 @@ public final class Channels {
     // -- messages -----------------------------------------------------------------------------------------------
 
     /**
-     * Publishes a message in this process, from any thread; messages of one thread stay in their order.
+     * Publishes a message in this process, from any thread; the messages of one thread keep their order.
      *
      * @param kind {@code CHANNEL} or {@code SHARD}
-     * @return subscriptions that it is delivered to; another process counts as one, however many clients listen there
+     * @return the number of receiving subscriptions; another process counts as one, however many subscribers it has
      */
     public int publish(ChannelKind kind, byte[] channel, byte[] payload) {
         ChannelName name = new ChannelName(channel);
@@ -134,7 +135,7 @@ public final class Channels {
         return receivers;
     }
 
-    /** Patterns that somebody listens to and that match. */
+    /** Returns the subscribed patterns that match the channel. */
     private List<ChannelName> matching(byte[] channel) {
         Map<ChannelName, Count> patterns = of(ChannelKind.PATTERN);
         if (patterns.isEmpty()) {
@@ -153,7 +154,7 @@ public final class Channels {
         return Glob.matches(pattern, 0, pattern.length, text, 0, text.length);
     }
 
-    /** Delivers what another process has sent for one of this process's subscriptions, to clients alone. */
+    /** Delivers a message from another process to local clients only, not to links. */
     public void received(ChannelKind kind, byte[] subscription, byte[] channel, byte[] payload) {
         ChannelName name = new ChannelName(subscription);
         if (of(kind).containsKey(name)) {
@@ -175,14 +176,14 @@ public final class Channels {
         });
     }
 
-    // -- figures ------------------------------------------------------------------------------------------------
+    // -- statistics ---------------------------------------------------------------------------------------------
 
-    /** Number of names that somebody listens to. */
+    /** Number of names with at least one subscriber. */
     public int names(ChannelKind kind) {
         return of(kind).size();
     }
 
-    /** Names that somebody listens to and that match; all for null. */
+    /** Returns the subscribed names that match the pattern, or all of them if it is null. */
     public List<ChannelName> names(ChannelKind kind, byte @Nullable [] pattern) {
         List<ChannelName> found = new ArrayList<>();
         for (ChannelName name : of(kind).keySet()) {
@@ -198,7 +199,7 @@ public final class Channels {
         return of(kind).getOrDefault(name, NOBODY).all();
     }
 
-    /** Messages sent to other processes since this one began. */
+    /** The number of messages sent to other processes since startup. */
     public long deliveredToFrontends() {
         return deliveredToFrontends.sum();
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Who listens to what, of the connections of one event loop. Owned by the loop. */
+/** The subscriptions of one event loop's connections. Owned by the event loop. */
 final class LoopChannels {
     private final Map<ChannelKind, Map<ChannelName, Set<Subscriber>>> tables = new EnumMap<>(ChannelKind.class);
 
@@ -33,13 +33,13 @@ final class LoopChannels {
         }
     }
 
-    /** Delivers to those subscribed to {@code name}. */
+    /** Delivers a message to the subscribers of {@code name}. */
     void deliver(Message message, ChannelKind kind, ChannelName name, boolean alsoFrontends) {
         Set<Subscriber> all = table(kind).get(name);
         if (all == null) {
             return;
         }
-        // Delivering may cut a slow subscriber off, which then leaves.
+        // Iterate over a copy: delivery may disconnect a slow subscriber, which removes it from the set.
         List<Subscriber> now = new ArrayList<>(all);
         for (int i = 0; i < now.size(); i++) {
             Subscriber subscriber = now.get(i);

@@ -4,8 +4,8 @@ import dev.balsa.proto.resp.RespWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way to those who have one subscription in common. Its two forms are made when they are first wanted.
- * Owned by the loop that delivers it.
+ * A message for the subscribers of one channel or pattern. Its RESP2 and RESP3 encodings are created lazily. Owned by
+ * the event loop that delivers it.
  */
 public final class Message {
     private static final int OVERHEAD_BYTES = 64;
@@ -25,7 +25,7 @@ public final class Message {
         this.payload = payload;
     }
 
-    /** As a client with this version of the protocol gets it. */
+    /** Returns the encoding for this protocol version. */
     public byte[] bytes(int protocol) {
         byte[] made = protocol == 2 ? resp2 : resp3;
         if (made == null) {

@@ -1,8 +1,8 @@
 package dev.balsa.proxy.pubsub;
 
-/** Fetches from other processes what the clients of this one listen to. Called on any thread. */
+/** Subscribes on other processes to the channels of this process's clients. Called on any thread. */
 public interface MessageSource {
-    /** Messages are published in this process alone. */
+    /** For a process whose messages are all published locally. */
     MessageSource NONE = new MessageSource() {
         @Override
         public void wanted(ChannelKind kind, ChannelName name) {}
@@ -21,15 +21,15 @@ public interface MessageSource {
         }
     };
 
-    /** The first client listens. */
+    /** Called when the first client subscribes. */
     void wanted(ChannelKind kind, ChannelName name);
 
-    /** The last client listens no more. */
+    /** Called when the last client unsubscribes. */
     void unwanted(ChannelKind kind, ChannelName name);
 
-    /** Whether every other process that can be reached knows that {@code name} is wanted. */
+    /** Returns whether every other reachable process has confirmed the subscription to {@code name}. */
     boolean isEstablished(ChannelKind kind, ChannelName name);
 
-    /** Runs {@code then} on some thread when everything wanted before is established; soon in any case. */
+    /** Runs {@code then} on any thread once all earlier subscriptions are established, or after a short timeout. */
     void whenEstablished(Runnable then);
 }

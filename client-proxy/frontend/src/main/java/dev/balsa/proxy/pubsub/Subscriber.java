@@ -1,10 +1,10 @@
 package dev.balsa.proxy.pubsub;
 
-/** A connection that listens to channels. Called on its loop. */
+/** A connection with subscriptions. Called on its event loop. */
 public interface Subscriber {
-    /** A message of one of its subscriptions. */
+    /** Delivers a message for one of its subscriptions. */
     void deliver(Message message);
 
-    /** Whether other clients are behind it, which do not get again what came from another process. */
+    /** True if this is another frontend's link, which does not receive messages that came from other processes. */
     boolean isFrontend();
 }

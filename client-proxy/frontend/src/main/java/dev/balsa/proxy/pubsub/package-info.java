@@ -1,4 +1,4 @@
-/** Channels and who listens to them: on this process's connections, and in other processes by links to their ports. */
+/** Pub/Sub channels and their subscribers: this process's connections, and other processes through links. */
 @NullMarked
 package dev.balsa.proxy.pubsub;
 

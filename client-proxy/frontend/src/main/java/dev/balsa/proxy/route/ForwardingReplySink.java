@@ -3,7 +3,7 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request.Refusal;
 
-/** Replies that somebody learns from on their way to another sink: who does overrides {@link #replied}. */
+/** A forwarding {@link ReplySink}; override {@link #replied} to inspect each reply. */
 public abstract class ForwardingReplySink implements ReplySink {
     private final ReplySink to;
 

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /**
- * One command to one group, on the way to the answer of another one; tried again while it is refused. An error becomes
- * the other's answer. Owned by an event loop.
+ * An internal command to one group on behalf of a client's request, retried while it is refused. An error becomes the
+ * reply to that request. Owned by an event loop.
  */
 public final class GroupCall extends GroupRequests {
     private static final byte[] NO_ELEMENTS = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -20,7 +20,9 @@ public final class GroupCall extends GroupRequests {
         this.replied = replied;
     }
 
-    /** Sends it; {@code replied} is called with the reply, which is no error; an empty array: its keys have moved. */
+    /**
+     * Sends the command. {@code replied} receives any reply but an error, or an empty array if the keys have migrated.
+     */
     public static void send(Router router, Pending whole, int group, CommandEntry entry, Args args,
             Consumer<byte[]> replied) {
         new GroupCall(router, whole, replied).submit(entry, new int[] {group}, args);

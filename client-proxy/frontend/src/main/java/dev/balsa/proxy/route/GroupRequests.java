@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Requests to several groups that answer one request of a client: submits them, tries refused ones again, and calls
- * {@link #complete} when all are answered. A part whose outcome is unknown makes the whole unknown. Owned by an event
- * loop.
+ * A fan-out to several groups for one client request: submits the parts, retries refused ones, and calls
+ * {@link #complete} when all are answered. If the outcome of a part is unknown, so is that of the whole. Owned by an
+ * event loop.
  */
 public abstract class GroupRequests implements ReplySink {
     private final Router router;
@@ -35,7 +35,7 @@ public abstract class GroupRequests implements ReplySink {
             part.session(whole.database(), whole.protocol(), whole.clientId()).target(groups[i], SlotMap.NONE);
             parts[i] = part;
         }
-        // All parts must exist before the first one is answered, which may happen at once.
+        // All parts must exist before the first one is answered, which may happen synchronously.
         Pending[] submitted = parts;
         for (Pending part : submitted) {
             router.submitPart(part, request);
@@ -58,7 +58,7 @@ public abstract class GroupRequests implements ReplySink {
             return;
         }
         if (failed) {
-            whole.outcomeUnknown("a part of " + whole.entry().name() + " has no known outcome");
+            whole.outcomeUnknown("the outcome of a part of " + whole.entry().name() + " is unknown");
             return;
         }
         for (byte[] reply : replies) {
@@ -94,16 +94,16 @@ public abstract class GroupRequests implements ReplySink {
         oneLess();
     }
 
-    /** Where a part goes that its group does not serve any more. */
+    /** Returns the new group for a part whose slot has migrated. */
     protected int reroute(Pending part) {
         return part.group();
     }
 
-    /** Whether a part's reply is the reply of the whole, whatever the others are. */
+    /** Returns whether a part's reply becomes the reply of the whole, regardless of the other parts. */
     protected boolean isFailure(byte[] reply) {
         return reply[0] == '-';
     }
 
-    /** All parts are answered, none with a failure; answers the whole. */
+    /** Replies to the whole request. Called when all parts are answered and none has failed. */
     protected abstract void complete(byte[][] replies);
 }

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.function.IntSupplier;
 
 /**
- * Which groups have which scripts in their state, as far as the connections of one event loop have heard. A group may
- * have forgotten one since: then a client gets NOSCRIPT, and {@link #forget} is called. Owned by the loop.
+ * A per-event-loop cache of the scripts that each group is known to have. An entry may be stale; the client then gets
+ * NOSCRIPT, and {@link #forget} is called. Owned by the event loop.
  */
 public final class KnownScripts {
-    /** What is known of a script in a group. */
+    /** The cached knowledge about a script in a group. */
     public enum What { NOTHING, MAY_WRITE, ONLY_READS }
 
-    /** No key: what was asked for is no SHA-1. */
+    /** The key for an argument that is not a SHA-1. */
     public static final long NONE = 0;
 
     private static final What[] WHATS = What.values();
@@ -22,16 +22,18 @@ public final class KnownScripts {
     private static final long WHAT = 3;
 
     private final IntSupplier allFlushes;
-    /** Keys, with what is known in the lowest bits. */
+    /** Keys, with the {@link What} value in the lowest bits. */
     private long[] places = {};
     private int flushes;
 
-    /** @param allFlushes how often a client of this process has had the scripts forgotten */
+    /** @param allFlushes supplies the number of script flushes by clients of this process */
     public KnownScripts(IntSupplier allFlushes) {
         this.allFlushes = allFlushes;
     }
 
-    /** The first 62 bits of the SHA-1 in argument {@code at}, mixed with the group; {@link #NONE} if it is none. */
+    /**
+     * The first 62 bits of the SHA-1 in argument {@code at}, mixed with the group; {@link #NONE} if it is not a SHA-1.
+     */
     public static long key(Args args, int at, int group) {
         if (args.count() <= at || args.length(at) != SHA_LENGTH) {
             return NONE;
@@ -64,7 +66,7 @@ public final class KnownScripts {
         places[place(key)] = key | what.ordinal();
     }
 
-    /** The group did not have it. */
+    /** Removes the entry after the group has reported the script as missing. */
     public void forget(long key) {
         if (find(key) != What.NOTHING) {
             places[place(key)] = 0;

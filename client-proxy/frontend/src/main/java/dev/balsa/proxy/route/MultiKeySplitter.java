@@ -9,7 +9,7 @@ import dev.balsa.proxy.route.Split.Merge;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts MGET, MSET, DEL, UNLINK, EXISTS and TOUCH by group. Owned by an event loop. */
+/** Splits MGET, MSET, DEL, UNLINK, EXISTS and TOUCH by group. Owned by an event loop. */
 final class MultiKeySplitter {
     private final Keys keys;
 
@@ -17,12 +17,14 @@ final class MultiKeySplitter {
         this.keys = keys;
     }
 
-    /** What is wrong with a request that {@link #split} cannot cut: the error without its minus, else empty. */
+    /**
+     * Returns the error, without its leading minus, for a request that {@link #split} cannot handle; otherwise empty.
+     */
     String problem(CommandEntry entry, Args args) {
         return isMset(entry) && args.count() % 2 == 0 ? "ERR wrong number of arguments for 'mset' command" : "";
     }
 
-    /** The parts, in the order in which their first keys come. Keys whose slot nobody serves have a part, too. */
+    /** Returns the parts in the order of their first keys. Keys of unassigned slots also get a part. */
     Split split(CommandEntry entry, Args args, SlotMap slots) {
         keys.find(entry.spec(), args);
         int[] partOfKey = new int[keys.count()];
@@ -49,7 +51,7 @@ final class MultiKeySplitter {
         return new Split(merge(entry), groups, requests, partOfKey);
     }
 
-    /** A request in the same bytes that has the command's name so far. */
+    /** Starts a request that shares the original's bytes and so far contains only the command name. */
     private static Args begun(Args args) {
         Args request = new Args();
         request.reset(args.array());

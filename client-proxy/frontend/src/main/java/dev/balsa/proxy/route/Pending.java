@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request between the frontend and a backend. Reused by its owner after it was answered.
  *
- * <p>Owned by its event loop; the answering methods may be called from any thread and hand over to the loop.
+ * <p>Owned by its event loop; the reply methods may be called on any thread and dispatch to the loop.
  */
 public final class Pending implements Request {
-    /** How far a request is. */
+    /** The lifecycle state of a request. */
     public enum State { FREE, SUBMITTED, REPLIED, REFUSED, UNKNOWN }
 
     /** A reply or a refused request longer than this does not stay allocated with the pooled object. */
@@ -29,7 +29,7 @@ public final class Pending implements Request {
     private static final byte[] NOBODY_HEARD = {':', '0', '\r', '\n'};
     private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
 
-    // Who asks.
+    // The requester.
     private @Nullable ReplySink sink;
     private @Nullable EventLoop loop;
     private @Nullable CommandEntry entry;
@@ -43,7 +43,7 @@ public final class Pending implements Request {
     private long sessionId;
     private long number;
 
-    // Where it goes.
+    // The destination.
     private int group;
     private int slot;
     private boolean followerMayServe;
@@ -56,7 +56,7 @@ public final class Pending implements Request {
     private volatile boolean waits;
     private volatile @Nullable Unblock unblocked;
 
-    // What became of it.
+    // The outcome.
     private State state = State.FREE;
     private Refusal refusal = NO_REFUSAL;
     private byte[] kept = EMPTY;
@@ -73,7 +73,7 @@ public final class Pending implements Request {
     /** Prepares a new request. */
     public Pending begin(ReplySink sink, EventLoop loop, CommandEntry entry) {
         if (state != State.FREE) {
-            throw new IllegalStateException("a request in use (" + state + ") was begun again");
+            throw new IllegalStateException("the request is already in use (" + state + ")");
         }
         this.sink = sink;
         this.loop = loop;
@@ -100,7 +100,7 @@ public final class Pending implements Request {
         return this;
     }
 
-    /** For whom: the session's database, RESP version and id. */
+    /** Sets the session's database, RESP version and client ID. */
     public Pending session(int database, int protocol, long clientId) {
         this.database = database;
         this.protocol = protocol;
@@ -108,26 +108,26 @@ public final class Pending implements Request {
         return this;
     }
 
-    /** As {@link #origin()} tells. */
+    /** Sets {@link #origin()}. */
     public Pending origin(long changer) {
         origin = changer;
         return this;
     }
 
-    /** How its client reads: {@link #tracksKeys()} and {@link #isNoTouch()}. */
+    /** Sets {@link #tracksKeys()} and {@link #isNoTouch()}. */
     public Pending reading(boolean tracks, boolean noTouch) {
         tracksKeys = tracks;
         isNoTouch = noTouch;
         return this;
     }
 
-    /** As {@link #sessionId()} and {@link #number()} tell. */
+    /** Sets {@link #sessionId()} and {@link #number()}. */
     public void sequence(long by, long as) {
         sessionId = by;
         number = as;
     }
 
-    /** The script that its group is taken to have, as its sender counts them; 0: none. */
+    /** Sets the {@link KnownScripts} key of the script that the group is assumed to have; 0 for none. */
     public Pending script(long key) {
         script = key;
         return this;
@@ -137,14 +137,14 @@ public final class Pending implements Request {
         return script;
     }
 
-    /** To which group, because of which slot (or {@link SlotMap#NONE}). */
+    /** Sets the target group and the slot that selected it (or {@link SlotMap#NONE}). */
     public Pending target(int group, int slot) {
         this.group = group;
         this.slot = slot;
         return this;
     }
 
-    /** Its slot has moved: wherever its group is led, it is brought there. */
+    /** Marks a request whose slot has migrated, so that it is forwarded to its group's leader on any node. */
     void passOn() {
         passedOn = true;
     }
@@ -159,18 +159,21 @@ public final class Pending implements Request {
         return this;
     }
 
-    /** The parts that go to groups in its place. */
+    /** Sets the parts that are sent to groups instead of this request. */
     public Pending split(Split parts) {
         split = parts;
         return this;
     }
 
-    /** The backend that it was submitted to. */
+    /** Records the backend that the request was submitted to. */
     public void servedBy(Backend backend) {
         servedBy = backend;
     }
 
-    /** Has its waiting ended; it is answered as ever, soon. False if somebody has done so before, or it cannot be. */
+    /**
+     * Unblocks the request, which is then answered promptly through the usual path. Returns false if it was already
+     * unblocked or cannot be.
+     */
     public boolean unblock(Unblock how) {
         if (unblocked != null) {
             return false;
@@ -183,7 +186,7 @@ public final class Pending implements Request {
         return false;
     }
 
-    /** Whether it has waited for other clients: then its time says nothing. */
+    /** True if the request has blocked, which makes its latency meaningless. */
     public boolean waited() {
         return waits;
     }
@@ -193,12 +196,12 @@ public final class Pending implements Request {
         return split;
     }
 
-    /** Whether a group has carried it, or its part for that group, out. */
+    /** Returns whether the group has executed the request, or the request's part for that group. */
     public boolean isExecuted(int inGroup) {
         return split != null ? split.isExecuted(inGroup) : state == State.REPLIED && group == inGroup;
     }
 
-    /** Ready to be begun again. */
+    /** Resets the request for reuse. */
     public void release() {
         sink = null;
         split = null;
@@ -226,7 +229,7 @@ public final class Pending implements Request {
     public CommandEntry entry() {
         CommandEntry e = entry;
         if (e == null) {
-            throw new IllegalStateException("a request that is not in use");
+            throw new IllegalStateException("the request is not in use");
         }
         return e;
     }
@@ -239,7 +242,7 @@ public final class Pending implements Request {
         return slot;
     }
 
-    /** Whether its reply goes nowhere ({@code CLIENT REPLY OFF}). */
+    /** True if the reply is suppressed ({@code CLIENT REPLY OFF}). */
     public boolean silent() {
         return silent;
     }
@@ -262,7 +265,7 @@ public final class Pending implements Request {
         startedNanos = nanos;
     }
 
-    /** Until when a refused request is tried again; 0 before its first refusal. */
+    /** The deadline for retries; 0 before the first refusal. */
     public long deadlineNanos() {
         return deadlineNanos;
     }
@@ -273,13 +276,13 @@ public final class Pending implements Request {
 
     // -- called by the sink -------------------------------------------------------------------------------------
 
-    /** Keeps a reply, or its last part, that has to wait for its turn. */
+    /** Stores a reply, or its last part, that must wait for earlier replies. */
     public void keepReply(byte[] bytes, int offset, int length) {
         keepPart(bytes, offset, length);
         state = State.REPLIED;
     }
 
-    /** Keeps a part of a reply that has to wait for its turn. */
+    /** Stores a part of a reply that must wait for earlier replies. */
     public void keepPart(byte[] bytes, int offset, int length) {
         if (kept.length - keptLength < length) {
             kept = Arrays.copyOf(kept, Math.max(Math.addExact(keptLength, length), Math.max(64, kept.length * 2)));
@@ -288,12 +291,12 @@ public final class Pending implements Request {
         keptLength += length;
     }
 
-    /** What was kept has been sent. */
+    /** Discards the stored bytes after they were sent. */
     public void sent() {
         keptLength = 0;
     }
 
-    /** The next part is wanted later; null: it has been asked for. */
+    /** Stores the handle for fetching the next part later; null once that part has been requested. */
     public void rest(@Nullable Rest later) {
         rest = later;
     }
@@ -302,12 +305,12 @@ public final class Pending implements Request {
         return rest;
     }
 
-    /** Whether a part of the reply has come: then the request cannot be refused or done again. */
+    /** True if a part of the reply has arrived. The request can then no longer be refused or retried. */
     public boolean hasBegun() {
         return begun;
     }
 
-    /** Keeps a refused request to submit it again. */
+    /** Stores a refused request for resubmission. */
     public void keepRefused(Refusal why, Args args) {
         refusal = why;
         keptArgs = RequestBytes.copy(args);
@@ -330,7 +333,7 @@ public final class Pending implements Request {
         return refusal;
     }
 
-    /** The request that was refused, taken out to be submitted again. */
+    /** Removes and returns the arguments of the refused request for resubmission. */
     public Args resubmit() {
         Args args = keptArgs;
         if (state != State.REFUSED || args == null) {
@@ -426,7 +429,7 @@ public final class Pending implements Request {
     public EventLoop loop() {
         EventLoop l = loop;
         if (l == null) {
-            throw new IllegalStateException("a request that is not in use");
+            throw new IllegalStateException("the request is not in use");
         }
         return l;
     }
@@ -480,7 +483,7 @@ public final class Pending implements Request {
     @Override
     public void outcomeUnknown(String reason) {
         if (spec().has(CommandFlag.PUBSUB)) {
-            // A message comes once at most. Its publisher need not lose the connection, too.
+            // Pub/Sub delivery is at most once, so the publisher need not lose its connection.
             reply(NOBODY_HEARD, 0, NOBODY_HEARD.length);
         } else if (loop().inEventLoop()) {
             sink().unknown(this, reason);
@@ -489,7 +492,7 @@ public final class Pending implements Request {
         }
     }
 
-    /** The sink, if this request may still be answered. */
+    /** Returns the sink, after checking that the request has not been answered yet. */
     private ReplySink sink() {
         ReplySink s = sink;
         if (s == null || state != State.SUBMITTED) {
@@ -502,7 +505,7 @@ public final class Pending implements Request {
         try {
             loop().execute(answer);
         } catch (RejectedExecutionException _) {
-            // The loop has ended, and with it every connection that could be answered.
+            // The event loop has terminated, and so have all its connections.
             state = State.UNKNOWN;
         }
     }

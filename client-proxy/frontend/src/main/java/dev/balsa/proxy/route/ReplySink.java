@@ -3,9 +3,11 @@ package dev.balsa.proxy.route;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 
-/** Where the answer of a {@link Pending} goes. Called on the request's event loop, exactly once per submission. */
+/**
+ * The receiver of the outcome of a {@link Pending}. Called on the request's event loop, exactly once per submission.
+ */
 public interface ReplySink {
-    /** Of requests whose replies nobody waits for. */
+    /** Discards all outcomes. */
     ReplySink NOBODY = new ReplySink() {
         @Override
         public void replied(Pending pending, byte[] bytes, int offset, int length) {}
@@ -17,27 +19,27 @@ public interface ReplySink {
         public void unknown(Pending pending, String reason) {}
     };
 
-    /** The reply; the bytes are valid during the call. */
+    /** Receives the reply. The bytes are valid only during the call. */
     void replied(Pending pending, byte[] bytes, int offset, int length);
 
-    /** What {@link Request#readNanos} says, on the sink's loop. */
+    /** The value for {@link Request#readNanos}; called on the sink's event loop. */
     default long readNanos() {
         return 0;
     }
 
-    /** Whether {@link #part} may be called. */
+    /** True if {@link #part} may be called. */
     default boolean takesParts() {
         return false;
     }
 
-    /** A part of the reply before the last; the bytes are valid during the call. */
+    /** Receives a part of the reply other than the last. The bytes are valid only during the call. */
     default void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
-        throw new UnsupportedOperationException("replies are taken as a whole here");
+        throw new UnsupportedOperationException("this sink does not accept multipart replies");
     }
 
-    /** It was not executed; {@code args} are valid during the call. */
+    /** Called if the request was not executed. {@code args} are valid only during the call. */
     void refused(Pending pending, Request.Refusal refusal, Args args);
 
-    /** It may or may not have been executed. */
+    /** Called if the request may or may not have been executed. */
     void unknown(Pending pending, String reason);
 }

@@ -4,12 +4,12 @@ import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.RouteLimits;
 
 /**
- * How long a refused request is tried again, and what it is answered with in the end.
+ * The retry policy for refused requests: delays and timeouts.
  *
- * <p>Thread-safe: stateless but for the limits, which are.
+ * <p>Thread-safe: its only state is the limits, which are thread-safe.
  */
 public final class Retry {
-    /** Wait until the request is tried again, while no leader is known. */
+    /** The retry delay while no leader is known. */
     private static final long NO_LEADER_MILLIS = 10;
     private static final long SOON_MILLIS = 1;
 
@@ -20,8 +20,8 @@ public final class Retry {
     }
 
     /**
-     * Milliseconds until the request may be submitted again, or -1: it has waited long enough. Notes the first
-     * refusal's time.
+     * Returns the delay before the next attempt in milliseconds, or -1 on timeout. The first refusal starts the
+     * timeout.
      */
     public long delayMillis(Pending pending, Refusal refusal) {
         long now = System.nanoTime();

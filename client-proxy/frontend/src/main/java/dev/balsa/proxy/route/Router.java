@@ -26,15 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Brings commands to the backends that serve them. One per event loop and mode, owned by the loop. */
+/** Routes commands to the backends that serve them. One instance per event loop and mode, owned by the loop. */
 public final class Router {
     /** Keys of several groups. */
     public static final int SEVERAL = -2;
-    /** No keys: all groups, or the administration. */
+    /** No keys: the command is for all groups or for the administration backend. */
     public static final int KEYLESS = -3;
 
     public static final String CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
-    /** Enough for an election; cluster-aware clients send a command again that is not answered in two seconds. */
+    /** Long enough for an election. Cluster-aware clients resend a command that is not answered within two seconds. */
     private static final long LEADER_WAIT_MILLIS = 1_000;
 
     private static final Set<String> EVERY_SLOT = Set.of("dbsize", "keys", "flushdb", "flushall");
@@ -66,7 +66,7 @@ public final class Router {
         return limits;
     }
 
-    /** Until when what begins now is tried again. */
+    /** The retry deadline for an operation that starts now. */
     public long deadlineNanos() {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.routeTimeoutMillis());
     }
@@ -79,7 +79,7 @@ public final class Router {
         return view.map();
     }
 
-    /** Which group has which slots; another object whenever that has changed. */
+    /** The slot ownership. Every change produces a new object. */
     public SlotMap slots() {
         return view.slots();
     }
@@ -100,12 +100,12 @@ public final class Router {
         };
     }
 
-    /** Whether one group answers for all. Another one that has no slots may get some at any moment. */
+    /** Returns whether one group can answer for all. A group without slots may receive some at any time. */
     private boolean isAlone(SlotMap slots, CommandEntry entry) {
         return slots.single() != SlotMap.NONE && (view.map().groups().size() == 1 || !visitsEverySlot(entry));
     }
 
-    /** The first, for a cluster-aware client the first that is led here. */
+    /** Returns the first of the groups; for a cluster-aware client, the first that this node leads. */
     public int anyGroup(SlotMap slots) {
         for (int i = 0; mode == Mode.CLUSTER && i < slots.count(); i++) {
             if (view.leadsHere(slots.group(i))) {
@@ -115,7 +115,7 @@ public final class Router {
         return slots.count() == 0 ? SlotMap.NONE : slots.group(0);
     }
 
-    /** As {@link #groupOf}, for a command that a transaction queues, or WATCH. */
+    /** Like {@link #groupOf}, for WATCH or a command that a transaction queues. */
     public int groupInTransaction(CommandEntry entry, Args args) {
         slot = SlotMap.NONE;
         SlotMap slots = view.slots();
@@ -128,8 +128,8 @@ public final class Router {
     }
 
     /**
-     * The error line for a command of a transaction that this process cannot serve, after {@link #groupInTransaction};
-     * else empty.
+     * Returns the error for a transaction's command that this process cannot serve, otherwise an empty string. Must be
+     * called after {@link #groupInTransaction}.
      */
     public String servedElsewhere(CommandEntry entry, int group, boolean readOnly) {
         if (group == SlotMap.NONE) {
@@ -152,7 +152,7 @@ public final class Router {
         }
         keys.find(entry.spec(), args);
         if (keys.count() == 0) {
-            // Such as EVAL without keys, or a count of keys that is none: any group can tell.
+            // For example EVAL without keys or with an invalid key count: any group can reply.
             return slots.count() == 0 ? SlotMap.NONE : slots.group(0);
         }
         slot = Slots.slot(args, keys.get(0));
@@ -176,8 +176,8 @@ public final class Router {
     }
 
     /**
-     * As {@link #submit}, for what another front has sent. That is never passed on: it could come to stand behind
-     * itself on a link, such as the one that a new leader has to its own port for a moment.
+     * Like {@link #submit}, for a request from another frontend. Such a request is never forwarded: it could be queued
+     * behind itself on a link, such as the one that a new leader briefly has to its own port.
      */
     public void submitHere(Pending pending, Args args) {
         submit(pending, args, false);
@@ -192,7 +192,7 @@ public final class Router {
         Backend backend = group == SlotMap.NONE ? null : passesOn ? view.backend(group) : backendOf(group);
         if (backend != null) {
             pending.servedBy(backend);
-            // A cluster-aware client, or a front, is better off asking another node.
+            // A cluster-aware client or a frontend is better off retrying on another node.
             pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
         } else if (mode == Mode.CLUSTER && group != SlotMap.NONE) {
@@ -202,7 +202,7 @@ public final class Router {
         }
     }
 
-    /** It was refused while its waiting was ended: it waits nowhere. */
+    /** Replies to a request that was refused while it was being unblocked, and so is not blocked on any backend. */
     public void answerUnblocked(Pending pending) {
         if (pending.unblocked() == Request.Unblock.ERROR) {
             fail(pending, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
@@ -212,8 +212,8 @@ public final class Router {
     }
 
     /**
-     * Whether it is an XREAD that waits for what is new, in a cluster: then it is submitted as a cross-group command,
-     * to learn ids with which it can go on at the next leader.
+     * Returns whether this is a blocking XREAD for new entries in a cluster. It is then submitted as a cross-group
+     * command, to obtain concrete IDs with which it can resume at the next leader.
      */
     public boolean needsIds(CommandEntry entry, Args args) {
         if (!entry.spec().mayWait(args) || !entry.name().equals("xread") || !spansGroups()
@@ -224,27 +224,27 @@ public final class Router {
         return read.hasRelativeId(args) && !read.hasFeed(args);
     }
 
-    /** The error line for a request that cannot be split, without its minus, else empty. */
+    /** Returns the error, without its leading minus, for a request that cannot be split; otherwise empty. */
     public String splitProblem(CommandEntry entry, Args args) {
         return splitter.problem(entry, args);
     }
 
-    /** The parts of a request, one for each group that it has keys of. */
+    /** Splits a request into one part for each group that owns some of its keys. */
     public Split split(CommandEntry entry, Args args) {
         return splitter.split(entry, args, view.slots());
     }
 
-    /** Whether commands run here whose keys belong to several groups. */
+    /** True if cross-group commands are executed on this port. */
     public boolean spansGroups() {
         return mode == Mode.PLAIN && limits.spansGroups();
     }
 
-    /** The group that runs a command, or a transaction as a group gets it, with keys of several groups. */
+    /** Returns the coordinator group of a cross-group command, or of a transaction in its internal form. */
     public int coordinatorGroup(Args args) {
         return new CrossGroupCommand(commands(), 0, args).coordinatorGroup(view.slots());
     }
 
-    /** A request that has keys only, cut into one for each group. */
+    /** Splits a request whose arguments are all keys into one request per group. */
     public SortedMap<Integer, Args> parts(Args args) {
         TreeMap<Integer, Args> parts = new TreeMap<>();
         for (int i = 1; i < args.count(); i++) {
@@ -262,7 +262,7 @@ public final class Router {
         return parts;
     }
 
-    /** Answers that nothing has run, because a watched key has changed. */
+    /** Replies with a nil array, as for a transaction whose watched key has changed. */
     public void answerNil(Pending pending) {
         error.reset();
         error.protocol(pending.protocol()).nilArray();
@@ -270,9 +270,10 @@ public final class Router {
     }
 
     /**
-     * Deals with a refusal that is final. False: the request may be submitted again, after {@link Retry#delayMillis}.
+     * Handles a refusal that is final. Returns false if the request may be resubmitted after {@link Retry#delayMillis}.
      *
-     * @param ofFrontend whether another front has sent it, which is better off asking another node than waiting here
+     * @param ofFrontend true if the request comes from another frontend, which should try another node instead of
+     *     waiting
      */
     public boolean refused(Pending pending, Refusal refusal, Args args, boolean ofFrontend) {
         switch (refusal) {
@@ -296,8 +297,9 @@ public final class Router {
     }
 
     /**
-     * Between two leaders, of which this node may be either, a cluster-aware client waits: it would pass CLUSTERDOWN on
-     * as an error, and MOVED to this very node would use up its few tries at once.
+     * Makes a cluster-aware client wait during a leader change, in which this node may be the old or the new leader.
+     * The client would report CLUSTERDOWN as an error, and MOVED to this same node would immediately use up its few
+     * retries.
      */
     private void awaitLeader(Pending pending) {
         if (pending.deadlineNanos() == 0) {
@@ -307,8 +309,8 @@ public final class Router {
     }
 
     /**
-     * Whether a front that sent the command of the last {@link #groupOf} goes by slots that have moved. It is told so:
-     * two nodes that passed requests on to each other would wait for each other's replies for ever.
+     * Returns whether the frontend that sent the command of the last {@link #groupOf} uses an outdated slot map. It
+     * then gets an error, because two nodes that forwarded requests to each other could deadlock.
      */
     public boolean hasMoved(int group) {
         return group == SEVERAL || slot != SlotMap.NONE && passesOn(slot) && !view.leadsHere(group);
@@ -319,8 +321,8 @@ public final class Router {
     }
 
     /**
-     * A group does not hold a slot that a request needs: finds out anew where it goes. As {@link #groupOf}; below 0 the
-     * request is for several groups by now.
+     * Reroutes a request whose group does not own a slot that it needs. Returns the same as {@link #groupOf}; a
+     * negative value means that the request spans several groups.
      */
     public int reroute(Pending pending, Args args, Refusal.Migrating why) {
         CommandEntry entry = args.count() > 1 && args.is(0, InternalCommand.CONTAINER) ? commands().find(args)
@@ -333,7 +335,7 @@ public final class Router {
                     && all.keys().stream().allMatch(key -> slots().groupOf(key) == home);
             group = one ? home : SEVERAL;
         } else if (group == KEYLESS && (entry == null || entry.kind() == CommandEntry.Kind.ADMIN)) {
-            // A transaction, say, whose keys are not seen here.
+            // For example a transaction, whose keys are not visible here.
             group = view.slots().groupOf(why.slot());
             slot = why.slot();
         }
@@ -341,7 +343,7 @@ public final class Router {
         return group;
     }
 
-    /** Milliseconds until a refused request may be submitted again, or -1: it is time to {@link #giveUp}. */
+    /** Returns the delay before a refused request may be resubmitted, in milliseconds, or -1 to {@link #giveUp}. */
     public long delayMillis(Pending pending, Refusal refusal) {
         return retry.delayMillis(pending, refusal);
     }
@@ -368,21 +370,23 @@ public final class Router {
         return Math.max(0, view.slots().nextSlot(pending.group(), 0));
     }
 
-    /** Answers with an error; {@code line} comes without the minus. */
+    /** Replies with an error; {@code line} has no leading minus. */
     public void fail(Pending pending, String line) {
         error.reset();
         error.error(line);
         pending.reply(error.array(), 0, error.length());
     }
 
-    /** Whether a script has run for long in the group that has all slots: then nothing is served, as in Redis. */
+    /** True if a long-running script blocks the group that owns all slots. Nothing is served then, as in Redis. */
     public boolean isBusy() {
         int single = view.slots().single();
         Backend backend = single == SlotMap.NONE ? null : view.backend(single);
         return backend != null && backend.isBusy();
     }
 
-    /** Whether memory is full where the group is served; {@link SlotMap#NONE}: where all groups are one. */
+    /**
+     * Returns whether the group's backend is out of memory. {@link SlotMap#NONE} means the group that owns all slots.
+     */
     public boolean isFull(int group) {
         int asked = group == SlotMap.NONE ? view.slots().single() : group;
         Backend backend = asked == SlotMap.NONE ? null : view.backend(asked);
@@ -408,7 +412,7 @@ public final class Router {
         return view.leadsHere(group);
     }
 
-    /** Whether the command must see each slot exactly once, also during a migration. */
+    /** Returns whether the command must see each slot exactly once, even during a migration. */
     public static boolean visitsEverySlot(CommandEntry entry) {
         return EVERY_SLOT.contains(entry.name());
     }

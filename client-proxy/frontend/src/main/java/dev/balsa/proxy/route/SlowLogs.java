@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Makes one reply to SLOWLOG GET or LEN of those of several nodes. Stateless. */
+/** Merges the SLOWLOG GET or SLOWLOG LEN replies of several nodes. Stateless. */
 public final class SlowLogs {
     private static final int COUNT_DEFAULT = 10;
 
     private SlowLogs() {}
 
-    /** @param replies none of them an error */
+    /** @param replies must not contain errors */
     public static byte[] merge(Args args, List<byte[]> replies) {
         RespWriter out = new RespWriter(256);
         if (args.is(1, "LEN")) {
@@ -35,10 +35,10 @@ public final class SlowLogs {
         return out.copy();
     }
 
-    /** @param older how many its node has from before it: all there is to go by within a second */
+    /** @param older the number of older entries in its node's reply; the only ordering within one second */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(byte[] bytes, long older) {
-        /** It stands behind the id. */
+        /** The timestamp, which follows the ID. */
         long second() {
             return ReplyBytes.number(bytes, ReplyBytes.lineEnd(bytes, ReplyBytes.lineEnd(bytes, 0)));
         }

@@ -9,20 +9,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command whose keys belong to several groups, cut into one request for each of them. What the parts do, they do one
- * by one: the whole is not atomic. It is answered when all parts are, by their replies merged, or by the first error. A
- * part whose outcome is unknown makes the whole unknown. Owned by an event loop.
+ * A command whose keys belong to several groups, split into one request per group. The parts execute independently, so
+ * the whole is not atomic. Once all parts are answered, the reply is their merged replies or the first error. If the
+ * outcome of a part is unknown, so is that of the whole. Owned by an event loop.
  */
 public final class Split implements ReplySink {
-    /** How the parts' replies become one. */
+    /** The way in which the parts' replies are merged. */
     enum Merge { VALUES, SUM, OK }
 
-    /** Who submits the parts. */
+    /** The submitter of the parts. */
     public interface Owner {
-        /** A part has come to its end. */
+        /** Called when a part has completed. */
         void answered(Pending part);
 
-        /** A part was not executed: it is to be submitted again, or to be answered by an error. */
+        /** Called when a part was not executed. It must be resubmitted or answered with an error. */
         void refused(Pending part, Refusal why, Args args);
     }
 
@@ -37,9 +37,9 @@ public final class Split implements ReplySink {
     private @Nullable Owner owner;
 
     /**
-     * @param groups one for each part, or more
-     * @param requests one for each part; valid as long as the request that they were cut from
-     * @param partOfKey for each key of the whole
+     * @param groups the group of each part; the array may be longer
+     * @param requests one for each part; valid as long as the original request
+     * @param partOfKey the part index of each key of the original request
      */
     Split(Merge merge, int[] groups, List<Args> requests, int[] partOfKey) {
         this.merge = merge;
@@ -59,7 +59,7 @@ public final class Split implements ReplySink {
         return groups[i];
     }
 
-    /** What part {@code i} asks. */
+    /** The request of part {@code i}. */
     public Args request(int i) {
         return requests.get(i);
     }
@@ -69,7 +69,7 @@ public final class Split implements ReplySink {
         return parts[i];
     }
 
-    /** Makes the parts; all of them exist before the first one may be answered. */
+    /** Creates the parts. All must exist before the first one may be answered. */
     public void begin(Pending answered, Owner submitter) {
         whole = answered;
         owner = submitter;
@@ -83,7 +83,7 @@ public final class Split implements ReplySink {
         }
     }
 
-    /** Whether the part of a group has a reply. */
+    /** Returns whether the part for this group has a reply. */
     public boolean isExecuted(int group) {
         for (Pending part : parts) {
             if (part.isExecuted(group)) {
@@ -125,7 +125,7 @@ public final class Split implements ReplySink {
 
     private void answer(Pending to) {
         if (failed) {
-            to.outcomeUnknown("a part of " + to.entry().name() + " has no known outcome");
+            to.outcomeUnknown("the outcome of a part of " + to.entry().name() + " is unknown");
             return;
         }
         for (Pending part : parts) {

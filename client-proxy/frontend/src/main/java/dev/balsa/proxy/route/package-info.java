@@ -1,4 +1,4 @@
-/** Which backend serves a command, and what becomes of it on the way. */
+/** Routing of commands to backends, including splitting and retries. */
 @NullMarked
 package dev.balsa.proxy.route;
 

@@ -12,16 +12,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done for a connection's scripts before they go to their group: EVALSHA waits until the group has the script
- * ({@link ScriptSearch}), and what says that it only reads is sent as what only reads, so that it does not go through
- * the log. Owned by the connection's loop.
+ * Prepares a connection's scripts before they are sent to their group. EVALSHA waits until the group has the script
+ * ({@link ScriptSearch}). A script flagged {@code no-writes} is sent as a read-only command, which bypasses the log.
+ * Owned by the connection's event loop.
  */
 public final class ScriptCalls {
     private static final int LINE_MAX = 256;
 
     private final Client client;
     private boolean searching;
-    /** Of the script that was looked for in vain just now: the group may say so itself. */
+    /** The key of a script that was just searched for without success. It is let through, so that the group replies. */
     private long passes = KnownScripts.NONE;
     private long sent = KnownScripts.NONE;
 
@@ -30,8 +30,8 @@ public final class ScriptCalls {
     }
 
     /**
-     * Whether the command may go to the group now. False: it is looked for what the group does not know; then the
-     * connection goes on by itself.
+     * Returns whether the command may be sent to the group now. If not, the script is being searched for, and the
+     * connection resumes afterwards.
      */
     public boolean mayGo(CommandEntry entry, Args args, int group) {
         if (!entry.name().startsWith("evalsha")) {
@@ -44,7 +44,7 @@ public final class ScriptCalls {
             passes = KnownScripts.NONE;
             return true;
         }
-        // What the connection has sent before may be what makes the script known.
+        // An earlier request of this connection may be the one that loads the script.
         if (searching || client.outbox().unanswered() > 0) {
             return false;
         }
@@ -63,21 +63,24 @@ public final class ScriptCalls {
         client.markDirty();
     }
 
-    /** The script that the group is taken to have, of the command that goes next; {@link KnownScripts#NONE} if none. */
+    /**
+     * Returns and clears the key of the script that the next command assumes its group to have, or
+     * {@link KnownScripts#NONE}.
+     */
     public long takeSent() {
         long key = sent;
         sent = KnownScripts.NONE;
         return key;
     }
 
-    /** A command about all groups goes. */
+    /** Called when a command for all groups is submitted. */
     public void executed(CommandEntry entry) {
         if (entry.name().equals("script|flush")) {
             client.frontend().scriptsFlushed();
         }
     }
 
-    /** EVAL_RO or EVALSHA_RO for a script that says that it only reads, as a request; null: it goes as it is. */
+    /** Returns the request as EVAL_RO or EVALSHA_RO if its script is flagged {@code no-writes}, otherwise null. */
     public @Nullable Args reading(CommandEntry entry, Args args) {
         boolean reads = switch (entry.name()) {
             case "eval" -> saysThatItReads(args);
@@ -95,7 +98,7 @@ public final class ScriptCalls {
         return Args.of(words);
     }
 
-    /** The first line: {@code #!lua flags=no-writes}. What is odd about it is the group's to refuse. */
+    /** Checks the first line for {@code #!lua flags=no-writes}. A malformed line is left for the group to reject. */
     private static boolean saysThatItReads(Args args) {
         byte[] array = args.array();
         int from = args.offset(1);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** Learns from a transaction's reply whether its group had the scripts that it was taken to have. Used once. */
+/** Removes a transaction's scripts from {@link KnownScripts} if its reply contains NOSCRIPT. Single use. */
 public final class ScriptReplies extends ForwardingReplySink {
     private static final byte[] MISSING = "\r\n-NOSCRIPT".getBytes(StandardCharsets.US_ASCII);
 

@@ -7,8 +7,8 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 
 /**
- * What a script calls is only known when it runs, on every replica: the rights of a user who may not everything go
- * along, as {@code BALSA AS <user> <rights> <command...>}. Stateless.
+ * Sends a restricted user's ACL permissions with a script, as {@code BALSA AS <user> <rights> <command...>}. The
+ * commands that a script calls are known only when it runs, on every replica. Stateless.
  */
 public final class ScriptRights {
     private ScriptRights() {}

@@ -19,20 +19,20 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /*
- * EVAL leaves its script with the group that ran it, and EVALSHA may come with keys of any group. So before a frontend
- * sends a group its first EVALSHA of a script it asks:
+ * EVAL stores its script only in the group that ran it, but EVALSHA may come with keys of any group. Before a frontend
+ * sends a group its first EVALSHA of a script, it therefore runs these steps:
  *
- *     BALSA SCRIPT sha      the group itself: it mostly has it
- *     BALSA SCRIPT sha      all others, if it does not
- *     SCRIPT SHOW sha       the first of them that does
- *     BALSA KEEP script     the group, which keeps it like one that was evaluated
+ *     BALSA SCRIPT sha      to the group itself, which usually has the script
+ *     BALSA SCRIPT sha      to all other groups, if it does not
+ *     SCRIPT SHOW sha       to the first of them that has it
+ *     BALSA KEEP script     to the group, which stores it like an evaluated script
  *
- * The text belongs to its SHA-1, so it does not matter where it comes from. Groups that cannot answer now count as
- * those that do not know: the client gets NOSCRIPT rather than waiting for a group that it has not named. A SCRIPT
- * FLUSH that runs at the same time may miss what is on its way.
+ * The SHA-1 determines the script's text, so any group can supply it. An unavailable group counts as not having the
+ * script: the client gets NOSCRIPT instead of waiting for a group that it has not addressed. A concurrent SCRIPT FLUSH
+ * may miss a script that is being copied.
  */
 
-/** Sees to it that a group has a script, if any group has. Used once; owned by an event loop. */
+/** Ensures that a group has a script, if any group has it. Single use; owned by an event loop. */
 final class ScriptSearch implements ReplySink {
     private static final int TEXT = 1;
     private static final int STATE = 2;
@@ -50,7 +50,7 @@ final class ScriptSearch implements ReplySink {
     private int awaited;
     private int source;
 
-    /** @param done called with what the group then knows of the script */
+    /** @param done called with the script's resulting state in the group */
     ScriptSearch(Client client, int target, String sha, Consumer<What> done) {
         this.frontend = client.frontend();
         this.loop = client.loop();
@@ -82,7 +82,7 @@ final class ScriptSearch implements ReplySink {
         CommandEntry entry = frontend.commands().find(args);
         Backend backend = router.backendOf(group);
         if (entry == null || backend == null) {
-            // A node of an older version, for a while.
+            // This can happen temporarily with a node of an older release.
             answered(group, 0);
             return;
         }
@@ -121,7 +121,7 @@ final class ScriptSearch implements ReplySink {
         answered(pending.group(), 0);
     }
 
-    /** @param knows bits, as BALSA SCRIPT replies them */
+    /** @param knows the flags in the reply to BALSA SCRIPT */
     private void answered(int group, int knows) {
         switch (step) {
             case HERE -> {

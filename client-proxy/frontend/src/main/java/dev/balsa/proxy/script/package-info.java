@@ -1,4 +1,4 @@
-/** What is done for scripts before they go to their group. */
+/** Preparation of scripts before they are sent to their group. */
 @NullMarked
 package dev.balsa.proxy.script;
 

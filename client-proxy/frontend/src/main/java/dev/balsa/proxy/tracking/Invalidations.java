@@ -11,31 +11,33 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /*
- * A client of any process must hear that a key has changed that it has read, and the key changes at its group's leader:
+ * A client of any process must be notified when a key that it has read changes, and keys change at their group's
+ * leader:
  *
  *     write ──► leader ──► its own clients that have read the key
- *                    └───► one link for each process with clients that track ──► those of its clients
+ *                    └───► one link for each process with tracking clients ──► its clients that have read the key
  *
- * Who has read what stands in the table of the client's own process and nowhere else, so a read costs its leader
- * nothing. Instead a leader sends each changed key to every process that tracks (only those with the prefixes of its
- * clients, if all of them use BCAST): as much as replication costs anyway, and nothing while no client tracks.
+ * The readers of a key are recorded only in the client's own process, so a read costs the leader nothing. Instead, a
+ * leader sends every changed key to every process with tracking clients (only the keys with their prefixes, if all of
+ * them use BCAST). This costs about as much as replication, and nothing while no client uses tracking.
  *
- * Links overtake each other: the invalidation may arrive before the reply that it makes void. So the connection
- * (front/Tracking) writes a key down when the command is sent, and tells the client after the reply. Or it arrives long
- * after a reply that it does not make void, because its change was read; a client that puts the reply away only then
- * keeps it, and must be told of the next change. So a reader is forgotten only by an invalidation that is known to be
- * newer than his reply: the link asks once in a while for a sign of life, and what comes after that is newer than the
- * question. Whatever may have been lost (a link breaks, another node leads) makes all copies void.
+ * Links are not ordered relative to each other, so an invalidation may arrive before the reply that it makes stale. The
+ * connection (command/Tracking) therefore records a key when the command is sent, and notifies the client after the
+ * reply. An invalidation may also arrive long after a reply that already includes its change. A client that caches that
+ * reply only then keeps it, and must be notified of the next change. A reader is therefore removed only by an
+ * invalidation that is known to be newer than its reply: the link sends a PING periodically, and everything after the
+ * PONG is newer than the PING. Any possible loss (a broken link, a leader change) invalidates all cached values.
  */
 
 /**
- * The clients of a process that keep copies of values. Thread-safe: each event loop owns the table of its connections.
+ * The clients of a process that use client-side caching. Thread-safe: each event loop owns the table of its
+ * connections.
  */
 public final class Invalidations {
     private static final byte[] EVERYTHING = {};
 
     private final ConcurrentHashMap<EventLoop, LoopTable> loops = new ConcurrentHashMap<>();
-    /** How many clients of this process want to hear of the keys with a prefix. */
+    /** The number of local clients that track each prefix. */
     private final Map<byte[], Integer> prefixes = new TreeMap<>(Arrays::compareUnsigned);
     private final AtomicInteger clients = new AtomicInteger();
     private final AtomicInteger listeners = new AtomicInteger();
@@ -45,7 +47,7 @@ public final class Invalidations {
     private volatile long keysMax = 1_000_000;
     private volatile KeyChangeSource source = KeyChangeSource.NONE;
 
-    /** Who brings the changes of other processes; set before there are clients. */
+    /** Sets the source of changes from other processes. Must be called before there are clients. */
     public void source(KeyChangeSource from) {
         source = from;
     }
@@ -54,7 +56,7 @@ public final class Invalidations {
         return source;
     }
 
-    /** Keys that may be remembered ({@code tracking-table-max-keys}); 0: any number. */
+    /** Sets the maximum number of tracked keys ({@code tracking-table-max-keys}); 0: no limit. */
     public void keysMax(long max) {
         keysMax = max;
         onEveryLoop(table -> {
@@ -63,31 +65,31 @@ public final class Invalidations {
         });
     }
 
-    /** Whether a loop's table has more keys than its part of those that may be remembered. */
+    /** Returns whether an event loop's table exceeds its share of the maximum number of tracked keys. */
     boolean isFull(long remembered) {
         long max = keysMax;
         return max > 0 && remembered > Math.max(1, max / Math.max(1, loops.size()));
     }
 
-    /** Whether anybody, here or behind a link, wants to hear of changes. */
+    /** True if any local client or any link is subscribed to changes. */
     public boolean wanted() {
         return listeners.get() > 0;
     }
 
-    // -- who tracks ---------------------------------------------------------------------------------------------
+    // -- subscriptions ------------------------------------------------------------------------------------------
 
     /** The table of the caller's loop. */
     public LoopTable table(EventLoop loop) {
         return loops.computeIfAbsent(loop, l -> new LoopTable(l, this));
     }
 
-    /** One client more, or fewer. */
+    /** Adjusts the number of tracking clients. */
     void countClients(int more) {
         clients.addAndGet(more);
         listeners.addAndGet(more);
     }
 
-    /** One link of another process more, or fewer. */
+    /** Adjusts the number of subscribed links from other processes. */
     void countFrontends(int more) {
         listeners.addAndGet(more);
     }
@@ -101,14 +103,14 @@ public final class Invalidations {
         sentToFrontends.add(changed);
     }
 
-    /** A client of this process wants to hear of the keys with a prefix; empty: of all. */
+    /** Registers a local client's interest in keys with a prefix; an empty prefix matches all keys. */
     synchronized void want(byte[] prefix) {
         if (prefixes.merge(prefix, 1, Integer::sum) == 1) {
             notifySource();
         }
     }
 
-    /** Takes {@link #want} back. */
+    /** Reverts {@link #want}. */
     synchronized void unwant(byte[] prefix) {
         if (prefixes.computeIfPresent(prefix, (_, n) -> n == 1 ? null : n - 1) == null) {
             notifySource();
@@ -119,25 +121,25 @@ public final class Invalidations {
         source.wanted(prefixes.containsKey(EVERYTHING) ? List.of(EVERYTHING) : List.copyOf(prefixes.keySet()));
     }
 
-    // -- what changes -------------------------------------------------------------------------------------------
+    // -- changes ------------------------------------------------------------------------------------------------
 
     /**
-     * Keys have changed in a group that this process leads. What was told before {@link #send} leaves with it.
+     * Reports keys that changed in a group that this process leads. {@link #send} flushes the invalidations.
      *
-     * @param origin of the client that has changed them, 0: of nobody who is to be left out
+     * @param origin the origin ID of the client that changed them, or 0 if no client is to be excluded
      */
     public void changed(List<byte[]> changed, long origin) {
         onEveryLoop(table -> table.changed(changed, origin, Long.MAX_VALUE, true));
     }
 
-    /** All keys of a group that this process leads have changed. */
+    /** Reports that all keys of a group that this process leads have changed. */
     public void allChanged() {
         onEveryLoop(table -> table.allChanged(true));
     }
 
     /**
-     * This process has come to lead a group, so what the last leader has told may be lost; or it leads it no longer, so
-     * the next one's changes may go unheard wherever there is no link to that one.
+     * Called when this process gains or loses the leadership of a group. Invalidations from the previous leader may
+     * have been lost, and those of the next leader are missed by processes that have no link to it.
      */
     public void leaderChanged() {
         onEveryLoop(table -> {
@@ -147,9 +149,9 @@ public final class Invalidations {
     }
 
     /**
-     * Keys have changed in a group that another process leads.
+     * Reports keys that changed in a group that another process leads.
      *
-     * @param sinceNanos the changes were not before that
+     * @param sinceNanos a lower bound on the time of the changes
      */
     public void received(List<byte[]> changed, long origin, long sinceNanos) {
         onEveryLoop(table -> {
@@ -158,7 +160,7 @@ public final class Invalidations {
         });
     }
 
-    /** Changes in other processes may have gone unheard. */
+    /** Reports that changes in other processes may have been missed. */
     public void mayHaveMissed() {
         onEveryLoop(table -> {
             table.mayHaveMissed(false);
@@ -166,7 +168,7 @@ public final class Invalidations {
         });
     }
 
-    /** What was told is on its way when this returns, as far as the caller's loop has to send it. */
+    /** Flushes the reported invalidations. Those for the caller's event loop are sent before this returns. */
     public void send() {
         onEveryLoop(LoopTable::send);
     }
@@ -185,19 +187,19 @@ public final class Invalidations {
         });
     }
 
-    // -- figures ------------------------------------------------------------------------------------------------
+    // -- statistics ---------------------------------------------------------------------------------------------
 
-    /** Clients of this process that track. */
+    /** The number of local clients with tracking enabled. */
     public int clients() {
         return clients.get();
     }
 
-    /** Keys that a client of this process has read and not been told of since. */
+    /** The number of keys that local clients have read and that have not been invalidated since. */
     public long keys() {
         return keys.get();
     }
 
-    /** As {@link #keys}, counted once for each client. */
+    /** Like {@link #keys}, but counted once per client. */
     public long items() {
         return items.get();
     }
@@ -211,7 +213,7 @@ public final class Invalidations {
         return sum;
     }
 
-    /** Changed keys sent to other processes since this one began. */
+    /** The number of changed keys sent to other processes since startup. */
     public long sentToFrontends() {
         return sentToFrontends.sum();
     }

@@ -2,9 +2,9 @@ package dev.balsa.proxy.tracking;
 
 import java.util.List;
 
-/** Fetches from other processes which keys change there. Called on any thread. */
+/** Subscribes to key changes in other processes. Called on any thread. */
 public interface KeyChangeSource {
-    /** Everything is led in this process. */
+    /** For a process that leads all groups itself. */
     KeyChangeSource NONE = new KeyChangeSource() {
         @Override
         public void wanted(List<byte[]> prefixes) {}
@@ -20,12 +20,14 @@ public interface KeyChangeSource {
         }
     };
 
-    /** From now on clients of this process want to hear of keys with these prefixes; none: of nothing. */
+    /** Sets the prefixes that local clients track. An empty list unsubscribes. */
     void wanted(List<byte[]> prefixes);
 
-    /** Whether nothing that changes at a node stays unheard here: else what is read there must not be kept. */
+    /** Returns whether all changes on a node are received here. If not, values read from it must not be cached. */
     boolean onSubscribed(String address);
 
-    /** Runs {@code then} on some thread when every node that can be reached knows what is wanted; soon in any case. */
+    /**
+     * Runs {@code then} on any thread once every reachable node has confirmed the prefixes, or after a short timeout.
+     */
     void whenEstablished(Runnable then);
 }

@@ -13,17 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the connections of one event loop track: which of them have read a key, who wants to hear of a prefix. A reader
- * that is gone is forgotten when the key changes, as in Redis. Owned by the loop, but for {@link #prefixes}.
+ * The tracking table of one event loop: the readers of each key and the subscribers of each prefix. As in Redis, a
+ * disconnected reader is removed only when the key changes. Owned by the event loop, except for {@link #prefixes}.
  */
 public final class LoopTable {
     private final EventLoop loop;
     private final Invalidations owner;
     private final Map<Long, Tracker> trackers = new HashMap<>();
-    /** In the order in which they were first read: those of the oldest readers go when there are too many. */
+    /** In order of first read. The oldest keys are evicted when there are too many. */
     private final LinkedHashMap<ByteBuffer, Readers> readers = new LinkedHashMap<>();
     private final Map<byte[], Broadcast> broadcasts = new TreeMap<>(Arrays::compareUnsigned);
-    /** Another list after each change: telling somebody may end his connection. */
+    /** Copy-on-write, because notifying a link may close its connection. */
     private List<Frontend> frontends = List.of();
     private final Set<Tracker> told = new LinkedHashSet<>();
     private volatile int prefixes;
@@ -39,14 +39,14 @@ public final class LoopTable {
         private final byte[] key;
         private long[] ids = new long[1];
         private int count;
-        /** When one of them was last answered, or has asked. */
+        /** The time of the latest request or reply of any reader. */
         private long readNanos;
 
         Readers(byte[] key) {
             this.key = key;
         }
 
-        /** False if it is there already. */
+        /** Returns false if the ID is already present. */
         boolean add(long id) {
             int at = Arrays.binarySearch(ids, 0, count, id);
             if (at >= 0) {
@@ -63,8 +63,7 @@ public final class LoopTable {
     }
 
     /**
-     * A prefix, who wants to hear of it, and what has changed since it was last sent, by the origin of the first
-     * change.
+     * The subscribers of a prefix, and the keys changed since the last send, each with the origin of its first change.
      */
     private record Broadcast(Set<Tracker> members, TreeMap<byte[], Long> changed) {
         Broadcast() {
@@ -72,7 +71,7 @@ public final class LoopTable {
         }
     }
 
-    /** Another process: of which prefixes its clients want to hear, and what it is to be told, all of one origin. */
+    /** Another process: the prefixes that its clients track, and its pending changes, which all have one origin. */
     private static final class Frontend {
         private final Tracker link;
         private final List<byte[]> prefixes;
@@ -99,33 +98,33 @@ public final class LoopTable {
                 && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    // -- who tracks ---------------------------------------------------------------------------------------------
+    // -- subscriptions ------------------------------------------------------------------------------------------
 
-    /** The client tracks from now on: what {@link #wantReads} or {@link #broadcast} say. */
+    /** Registers a tracking client; {@link #wantReads} or {@link #broadcast} selects what it tracks. */
     public void add(Tracker tracker) {
         if (trackers.put(tracker.id(), tracker) == null) {
             owner.countClients(1);
         }
     }
 
-    /** What the client reads will be remembered. */
+    /** Subscribes to all changes on behalf of a client whose reads are tracked. */
     public void wantReads() {
         owner.want(new byte[0]);
     }
 
-    /** Takes {@link #wantReads} back. */
+    /** Reverts {@link #wantReads}. */
     public void unwantReads() {
         owner.unwant(new byte[0]);
     }
 
-    /** The client wants to hear of all keys with a prefix. */
+    /** Subscribes the client to all keys with a prefix. */
     public void broadcast(Tracker tracker, byte[] prefix) {
         broadcasts.computeIfAbsent(prefix, _ -> new Broadcast()).members.add(tracker);
         prefixes = broadcasts.size();
         owner.want(prefix);
     }
 
-    /** Takes {@link #broadcast} back. */
+    /** Reverts {@link #broadcast}. */
     public void unbroadcast(Tracker tracker, byte[] prefix) {
         Broadcast of = broadcasts.get(prefix);
         if (of != null && of.members.remove(tracker)) {
@@ -137,7 +136,9 @@ public final class LoopTable {
         }
     }
 
-    /** Takes {@link #add} back. What it has read may stay in the table until it changes, or nobody tracks any more. */
+    /**
+     * Reverts {@link #add}. The client's keys may stay in the table until they change or no tracking client remains.
+     */
     public void remove(Tracker tracker) {
         if (trackers.remove(tracker.id()) != null) {
             owner.countClients(-1);
@@ -148,9 +149,9 @@ public final class LoopTable {
         told.remove(tracker);
     }
 
-    /** The process behind a link wants to hear of keys with these prefixes from now on; none: of nothing. */
+    /** Subscribes the process behind a link to keys with these prefixes. An empty list unsubscribes it. */
     public void frontend(Tracker link, List<byte[]> wanted) {
-        // What it was to be told under its former prefixes.
+        // First send the changes that are pending under its previous prefixes.
         frontends.stream().filter(frontend -> frontend.link.id() == link.id()).forEach(this::invalidate);
         List<Frontend> now = new ArrayList<>(frontends);
         if (now.removeIf(frontend -> frontend.link.id() == link.id())) {
@@ -163,20 +164,20 @@ public final class LoopTable {
         frontends = now;
     }
 
-    /** The client has asked for the value of a key: it is told of the next change. */
+    /** Records that the client has requested a key's value, so that it is notified of the next change. */
     public void remember(Tracker tracker, byte[] key) {
         add(tracker, key);
         trim();
     }
 
-    /** Forgets the keys that have been remembered longest, if there are too many, and tells who has read them. */
+    /** Evicts the oldest keys while there are too many, and notifies their readers. */
     void trim() {
         while (owner.isFull(readers.size())) {
             invalidate(readers.firstEntry().getValue().key, 0, Long.MAX_VALUE);
         }
     }
 
-    /** Whether the client is told of the next change of the key. */
+    /** Returns whether the client will be notified of the next change of the key. */
     public boolean hasRead(Tracker tracker, byte[] key) {
         Readers of = readers.get(ByteBuffer.wrap(key));
         return of != null && Arrays.binarySearch(of.ids, 0, of.count, tracker.id()) >= 0;
@@ -197,9 +198,10 @@ public final class LoopTable {
     }
 
     /**
-     * The client gets the value of a key that it has asked for.
+     * Called when the client receives the value of a key that it requested.
      *
-     * @param told of changes meanwhile, which may be from before the value: then it must hear of the next one too
+     * @param told true if the key was invalidated meanwhile; that change may precede the value, so the client must also
+     *     be notified of the next one
      */
     public void answered(Tracker tracker, byte[] key, boolean told) {
         if (readers.containsKey(ByteBuffer.wrap(key)) || told && !owner.isFull(readers.size() + 1L)) {
@@ -211,11 +213,11 @@ public final class LoopTable {
         return prefixes;
     }
 
-    // -- what changes -------------------------------------------------------------------------------------------
+    // -- changes ------------------------------------------------------------------------------------------------
 
     /**
-     * @param sinceNanos when the change was at the earliest: who has read after that may have read what it made, and
-     *     hears of the next change too; Long.MAX_VALUE: it was after everything that was read
+     * @param sinceNanos a lower bound on the time of the change. A client that read later may have seen its result and
+     *     stays tracked. Long.MAX_VALUE means that the change followed all reads.
      */
     void changed(List<byte[]> keys, long origin, long sinceNanos, boolean alsoFrontends) {
         for (byte[] key : keys) {
@@ -278,9 +280,9 @@ public final class LoopTable {
     }
 
     /**
-     * Tells every reader each key that it has read, one by one: some clients (Lettuce) understand only that, and what
-     * comes of a change of leader is not theirs to expect. They stay in the table: what they read just now may be put
-     * away late.
+     * Invalidates each reader's keys individually: some clients (Lettuce) understand only that form, and cannot be
+     * expected to anticipate the effects of a leader change. The readers stay in the table, because they may cache a
+     * recent reply late.
      */
     void mayHaveMissed(boolean alsoFrontends) {
         List.copyOf(readers.values()).forEach(of -> invalidate(of, 0));
@@ -315,7 +317,7 @@ public final class LoopTable {
         readers.clear();
     }
 
-    /** Whoever does not send at once does so at the end of the turn. */
+    /** Flushes at the end of the event loop iteration, for callers that do not call {@link #send} themselves. */
     private void scheduleSend() {
         if (!sendScheduled) {
             sendScheduled = true;
@@ -326,7 +328,7 @@ public final class LoopTable {
         }
     }
 
-    /** Tells what was collected; all that was told leaves. */
+    /** Delivers the collected changes and flushes all notified connections. */
     void send() {
         List.copyOf(broadcasts.values()).forEach(this::notifyMembers);
         frontends.forEach(this::invalidate);

@@ -2,27 +2,27 @@ package dev.balsa.proxy.tracking;
 
 import java.util.List;
 
-/** A connection that keeps copies of values, or whose clients do. Called on its loop. */
+/** A connection that caches values, or whose clients do. Called on its event loop. */
 public interface Tracker {
     /** Unique within the process. */
     long id();
 
-    /** Whether what it reads is remembered now: CLIENT TRACKING without BCAST. */
+    /** True if its reads are tracked: CLIENT TRACKING without BCAST. */
     boolean remembers();
 
-    /** Whether it does not want to hear of changes of this origin, which are its own (NOLOOP). */
+    /** Returns whether changes of this origin are its own and must be skipped (NOLOOP). */
     boolean ignores(long origin);
 
     /**
-     * Copies of these keys are no longer good.
+     * Invalidates the cached values of these keys.
      *
-     * @param origin of the changes, which another frontend needs to know for its own clients
+     * @param origin the origin of the changes, which another frontend needs for its own clients
      */
     void invalid(List<byte[]> keys, long origin);
 
-    /** No copy is good any more. */
+    /** Invalidates all cached values. */
     void allInvalid();
 
-    /** What it was told leaves now, ahead of the replies of this turn. */
+    /** Flushes the invalidations immediately, ahead of the replies of this event loop iteration. */
     void send();
 }

@@ -1,4 +1,4 @@
-/** Which clients keep copies of values, and how they hear that a copy is no longer good (client-side caching). */
+/** Client-side caching: tracks the keys that clients cache and sends invalidations. */
 @NullMarked
 package dev.balsa.proxy.tracking;
 

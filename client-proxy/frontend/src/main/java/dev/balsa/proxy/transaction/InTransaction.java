@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Commands of a transaction that no group executes, PUBLISH and CONFIG say: executed one after the other when EXEC has
- * been. Messages to this client itself wait until EXEC is answered. Owned by the connection's loop.
+ * The commands of a transaction that no group executes, such as PUBLISH and CONFIG. They run one at a time after the
+ * group's part. Messages to this client are deferred until EXEC is answered. Owned by the connection's event loop.
  */
 final class InTransaction implements ReplySink {
     private static final String NO_MONITOR = "ERR MONITOR isn't allowed for DENY BLOCKING client";
@@ -29,7 +29,7 @@ final class InTransaction implements ReplySink {
     private int next;
     private boolean runs;
 
-    /** One of them, and what it was answered. */
+    /** A command and its reply. */
     static final class Command {
         private final CommandEntry entry;
         private final Args args;
@@ -45,7 +45,7 @@ final class InTransaction implements ReplySink {
         }
     }
 
-    /** @param done called when all have been answered, perhaps at once */
+    /** @param done called when all commands have been answered, possibly synchronously */
     InTransaction(Client client, Requests requests, List<Command> commands, Runnable done) {
         this.client = client;
         this.requests = requests;
@@ -56,13 +56,13 @@ final class InTransaction implements ReplySink {
     static boolean serves(CommandEntry entry) {
         return switch (entry.kind()) {
             case SESSION, USERS, PUBSUB, ADMIN -> true;
-            // What only tells of scripts and functions neither reads nor writes data.
+            // Commands that only report on scripts and functions neither read nor write data.
             case ALL_GROUPS, ANY_GROUP -> !entry.spec().isWrite() && !entry.spec().isReadOnly();
             case TRANSACTION, KEYED, SPLIT, ONLY_GROUP -> false;
         };
     }
 
-    /** Whose rights what comes after the command has, when it is executed. */
+    /** Returns the account that applies after the command has executed. */
     static Account accountAfter(Args args, Account before, Users users) {
         Credentials given = Credentials.of(args);
         Account after = given == null ? null : users.authenticate(given.user(), args.copy(given.passwordAt()));
@@ -76,7 +76,7 @@ final class InTransaction implements ReplySink {
 
     private void goOn() {
         if (runs) {
-            // Answered at once: the loop below goes on.
+            // A synchronous reply: the loop below continues.
             return;
         }
         runs = true;
@@ -97,7 +97,7 @@ final class InTransaction implements ReplySink {
         switch (entry.name()) {
             case "unwatch" -> take(ok());
             case "monitor" -> take(error(NO_MONITOR));
-            // Nothing waits within a transaction: it tells what is known at once.
+            // Commands do not block within a transaction, so WAIT reports the current state immediately.
             case "wait" -> requests.within(entry, Args.of("WAIT", command.args.text(1), shortest(command, 2)),
                     this);
             case "waitaof" -> requests.within(

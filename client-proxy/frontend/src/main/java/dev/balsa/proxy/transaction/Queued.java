@@ -8,17 +8,17 @@ import dev.balsa.proxy.script.ScriptRights;
 import java.util.List;
 
 /**
- * A command that waits for EXEC. Immutable.
+ * A command queued for EXEC. Immutable.
  *
- * @param own whether the connection answers it itself
- * @param denied the error that is its reply; empty: it runs
+ * @param own true if the connection answers it instead of a group
+ * @param denied the error to reply with; empty if the command runs
  */
 record Queued(CommandEntry entry, Args args, int database, boolean own, String denied) {
     Queued deny(String line) {
         return new Queued(entry, args, database, true, line);
     }
 
-    /** Appends what groups execute; returns whether any of it is refused where there is no memory. */
+    /** Appends the commands that groups execute. Returns whether any of them is rejected when memory is full. */
     static boolean append(List<Queued> queue, User user, RequestBuilder words) {
         boolean denied = false;
         for (Queued one : queue) {

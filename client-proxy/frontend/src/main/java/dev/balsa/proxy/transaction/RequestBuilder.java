@@ -7,9 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A request that is made of words of others. They may be long, so each is copied once, when all are known. */
+/**
+ * Builds a request from the arguments of other requests. They may be large, so each is copied only once, at the end.
+ */
 final class RequestBuilder {
-    /** What a word takes beside its bytes, at most. */
+    /** The maximum encoding overhead of an argument. */
     private static final int EACH_BYTES = 16;
 
     private final List<Word> words = new ArrayList<>();
@@ -46,7 +48,7 @@ final class RequestBuilder {
         }
     }
 
-    /** The request: {@code name}, then all that was added. */
+    /** Returns the request: {@code command}, followed by all added arguments. */
     Args request(InternalCommand command) {
         RequestBuilder whole = new RequestBuilder();
         whole.add(InternalCommand.CONTAINER);

@@ -38,17 +38,17 @@ import java.util.Locale;
 import java.util.Set;
 
 /*
- * Commands are queued here, and EXEC sends them to their group as one command, BALSA EXEC, which is one entry of the
- * log or part of one. What no group executes (PING, SELECT, PUBLISH, CONFIG, ...) stays here and is put between the
- * group's replies:
+ * Commands are queued here, and EXEC sends them to their group as one command, BALSA EXEC, which is one log entry or
+ * part of one. Commands that no group executes (PING, SELECT, PUBLISH, CONFIG, ...) run here, and their replies are
+ * interleaved with the group's:
  *
  *     queued    SET a 1 | PING | SELECT 1 | GET b          to the group     BALSA EXEC 0 | 0 3 SET a 1 | 1 2 GET b
  *     reply     +OK       +PONG  +OK        $-1            from the group   *2 +OK $-1
  *
- * The connection's part is executed after the group's: nothing comes between the group's, and a message that is
- * published finds what was written.
+ * The local commands run after the group's, so the group's commands are not interrupted, and the receiver of a
+ * published message sees the transaction's writes.
  *
- * WATCH asks the group to mark the keys (BALSA WATCH) and keeps the ids of the marks, which go along with EXEC.
+ * WATCH makes the group mark the keys (BALSA WATCH) and stores the IDs of the marks, which are sent with EXEC.
  */
 
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH of a connection. Owned by the connection's loop. */
@@ -58,9 +58,9 @@ public final class Transactions implements ReplySink {
     private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
     private static final String BUSY =
             "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
-    /** What EXEC says of each command beside the command, and more. */
+    /** An upper bound on the overhead that EXEC adds to each command. */
     private static final int EACH_BYTES = 64;
-    /** All of it becomes one array. */
+    /** The whole queue must fit into one array. */
     private static final long QUEUED_MAX_BYTES = 1 << 30;
 
     private enum Awaited { NOTHING, WATCHED, REPLIES }
@@ -72,12 +72,12 @@ public final class Transactions implements ReplySink {
     private final Router router;
     private final CrossGroupRouter crossGroupRouter;
     private final List<Queued> queue = new ArrayList<>();
-    /** Scripts that the group is taken to have. */
+    /** Scripts that the group is assumed to have. */
     private final List<Long> scripts = new ArrayList<>();
     private final Set<Queued> lookedFor = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final WatchedKeys watched = new WatchedKeys();
     private boolean aborted;
-    /** Whether its keys belong to several groups. */
+    /** True if the transaction's keys belong to several groups. */
     private boolean crossGroup;
     private boolean closed;
     private int database;
@@ -95,17 +95,17 @@ public final class Transactions implements ReplySink {
         this.router = crossGroupRouter.router();
     }
 
-    /** Whether a reply must come before anything else of the connection is executed. */
+    /** True if the connection must wait for a reply before it executes anything else. */
     public boolean waits() {
         return awaited != Awaited.NOTHING;
     }
 
-    /** What the commands take that wait for EXEC. */
+    /** The memory used by the queued commands. */
     public long queuedBytes() {
         return queuedBytes;
     }
 
-    /** Whether {@link #execute} takes the command: a transaction's, or one that has to hear that a script runs. */
+    /** Returns whether {@link #execute} handles the command: it belongs to a transaction, or must get a BUSY error. */
     public boolean intercepts(CommandEntry entry) {
         if (canReceiveBusy(entry)) {
             return true;
@@ -120,12 +120,15 @@ public final class Transactions implements ReplySink {
         return router.isBusy() && session.mode() == Mode.PLAIN && !entry.spec().has(CommandFlag.ALLOW_BUSY);
     }
 
-    /** Whether {@link #execute} puts the command into the queue. */
+    /** Returns whether {@link #execute} queues the command. */
     public boolean queues(CommandEntry entry) {
         return session.isInTransaction() && intercepts(entry) && entry.kind() != CommandEntry.Kind.TRANSACTION;
     }
 
-    /** False: there is no memory for it yet, or what a script needs is looked for; it is decoded again later. */
+    /**
+     * Returns false if memory is not available yet or a script is being searched for; the command is decoded again
+     * later.
+     */
     public boolean mayQueue(CommandEntry entry, Args args) {
         if (queues(entry) && !requests.mayQueue(LongCommands.bytes(args))) {
             return false;
@@ -142,11 +145,11 @@ public final class Transactions implements ReplySink {
         return may;
     }
 
-    /** False: it has to wait, and is decoded again later. */
+    /** Returns false if the command must wait; it is decoded again later. */
     public boolean execute(CommandEntry entry, Args args) {
         if (canReceiveBusy(entry)) {
             if (client.outbox().unanswered() > 0) {
-                return false; // It may be this client's script.
+                return false; // The running script may be this client's own.
             }
             refuse(entry, rejected(args, BUSY));
             return true;
@@ -173,7 +176,7 @@ public final class Transactions implements ReplySink {
         return true;
     }
 
-    /** A command was rejected before it came here; returns the error line to answer. */
+    /** Called for a command that was rejected before dispatch. Returns the error to reply with. */
     public String rejected(Args args, String line) {
         if (args.count() > 0 && args.is(0, "EXEC")) {
             end();
@@ -212,7 +215,7 @@ public final class Transactions implements ReplySink {
             problem = target(entry, args);
         }
         if (problem.isEmpty() && router.isFull(group)) {
-            problem = FULL; // Whatever the command: the queue itself takes memory.
+            problem = FULL; // For any command, because the queue itself uses memory.
         }
         long max = Math.min(requests.longestBytes(), QUEUED_MAX_BYTES);
         if (problem.isEmpty() && queuedBytes + LongCommands.bytes(args) + EACH_BYTES > max) {
@@ -238,7 +241,7 @@ public final class Transactions implements ReplySink {
         requests.answer(entry, reply -> reply.simple("QUEUED"));
     }
 
-    /** Finds the group; the error line if it cannot run in this transaction, else empty. */
+    /** Determines the command's group. Returns the error if it cannot run in this transaction, otherwise empty. */
     private String target(CommandEntry entry, Args args) {
         boolean runs = entry.spec().isWrite() || entry.spec().isReadOnly();
         int found = runs ? router.groupInTransaction(entry, args) : Router.KEYLESS;
@@ -299,7 +302,7 @@ public final class Transactions implements ReplySink {
         Args whole = toOne();
         CommandEntry inner = client.frontend().commands().find(whole);
         if (inner == null) {
-            throw new IllegalStateException("the commands lack " + whole.text(0) + ' ' + whole.text(1));
+            throw new IllegalStateException("the command table lacks " + whole.text(0) + ' ' + whole.text(1));
         }
         awaited = woven ? Awaited.REPLIES : Awaited.NOTHING;
         session.inTransaction(false);
@@ -309,7 +312,7 @@ public final class Transactions implements ReplySink {
             return false;
         }
         notifyMonitors();
-        // The group takes the watchers from the marks itself.
+        // The group releases the watch marks itself.
         watched.clear();
         if (!woven) {
             forget();
@@ -317,7 +320,7 @@ public final class Transactions implements ReplySink {
         return true;
     }
 
-    /** Its keys belong to several groups. */
+    /** Executes a transaction whose keys belong to several groups. */
     private boolean execCrossGroup() {
         CommandEntry inner = client.frontend().commands().find(InternalCommand.EXEC.fullName());
         if (inner == null || client.outbox().unanswered() > 0 || requests.pauses(inner)) {
@@ -371,7 +374,7 @@ public final class Transactions implements ReplySink {
         }
     }
 
-    /** The queue as one command for the group. */
+    /** Encodes the queue as one command for the group. */
     private Args toOne() {
         RequestBuilder words = new RequestBuilder();
         boolean reads = watched.isEmpty()
@@ -383,9 +386,9 @@ public final class Transactions implements ReplySink {
     }
 
     /**
-     * Executes what the group has not, then answers EXEC.
+     * Executes the commands that the group has not, then replies to EXEC.
      *
-     * @param replies those of the group, one after the other
+     * @param replies the group's replies, concatenated
      */
     private void runOwn(Pending pending, byte[] replies) {
         int protocol = session.protocol();
@@ -410,7 +413,7 @@ public final class Transactions implements ReplySink {
         }).start();
     }
 
-    /** Keys that were read behind CLIENT TRACKING or CACHING: the group has run before that was in force. */
+    /** The keys read after a queued CLIENT TRACKING or CACHING. The group read them before that command took effect. */
     private List<byte[]> readAfterTracking() {
         List<byte[]> keys = new ArrayList<>();
         KeyNames names = new KeyNames();
@@ -425,7 +428,7 @@ public final class Transactions implements ReplySink {
         return keys;
     }
 
-    /** The replies of all that was queued, in its order. */
+    /** Writes the replies of all queued commands in queue order. */
     private void weave(byte[] replies, Iterator<InTransaction.Command> own, RespWriter to) {
         RespReplyDecoder decoder = new RespReplyDecoder();
         int at = 0;
@@ -462,7 +465,7 @@ public final class Transactions implements ReplySink {
             return true;
         }
         if (found < 0 || args.count() > 2 && router.spansGroups()) {
-            // Slots may move meanwhile, and take some of the keys along.
+            // A slot migration may move some of the keys in the meantime.
             awaited = Awaited.WATCHED;
             watched.askEach(router, requests.exec(entry, this), client.frontend().commands(), router.parts(args));
             return true;
@@ -475,7 +478,7 @@ public final class Transactions implements ReplySink {
         CommandEntry innerEntry = client.frontend().commands().find(inner);
         awaited = Awaited.WATCHED;
         if (innerEntry == null || !requests.toGroup(innerEntry, inner, found, router.slot(), this)) {
-            throw new IllegalStateException("nothing is in flight, and WATCH cannot be sent");
+            throw new IllegalStateException("WATCH cannot be sent although nothing is in flight");
         }
         return true;
     }
@@ -485,7 +488,7 @@ public final class Transactions implements ReplySink {
         watched.clear();
     }
 
-    /** Sends a command whose reply nobody waits for. */
+    /** Sends a command and ignores its reply. */
     private void sendCommand(Args args, int to) {
         CommandEntry entry = client.frontend().commands().find(args);
         Backend backend = router.backendOf(to);
@@ -539,7 +542,7 @@ public final class Transactions implements ReplySink {
         return new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
     }
 
-    /** Makes the reply that was awaited into what the client gets. */
+    /** Converts the awaited reply into the reply for the client. */
     private byte[] reply(byte[] bytes, int offset, int length) {
         Awaited was = awaited;
         awaited = Awaited.NOTHING;
@@ -557,9 +560,9 @@ public final class Transactions implements ReplySink {
         return reply.copy();
     }
 
-    // -- the end ------------------------------------------------------------------------------------------------
+    // -- cleanup ------------------------------------------------------------------------------------------------
 
-    /** The connection is gone; a mark that is being laid is left when it has been. */
+    /** Called when the connection closes. A watch mark that is being set is released once its reply arrives. */
     public void close() {
         closed = true;
         if (!waits()) {
@@ -567,7 +570,7 @@ public final class Transactions implements ReplySink {
         }
     }
 
-    /** Forgets queue and watched keys, as DISCARD, RESET and the end of the connection do. */
+    /** Discards the queue and the watched keys, for DISCARD, RESET and a closed connection. */
     public void end() {
         session.inTransaction(false);
         unwatch();

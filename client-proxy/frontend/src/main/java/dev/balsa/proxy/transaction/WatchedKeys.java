@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a client watches, each with its group and the id of the mark that the group has put on it. Owned by the
- * connection's loop.
+ * The keys that a client watches, each with its group and the ID of the group's watch mark. Owned by the connection's
+ * event loop.
  */
 final class WatchedKeys {
     private static final int MAX = 65_536;
@@ -28,7 +28,7 @@ final class WatchedKeys {
     private final List<Mark> marks = new ArrayList<>();
     private List<Mark> asked = List.of();
 
-    /** A key with the id of its mark; 0: it has none, as when its slot was moving, and counts as changed. */
+    /** A key and the ID of its mark. ID 0 means no mark, for example during a slot migration, and counts as changed. */
     private static final class Mark {
         private final int group;
         private final int database;
@@ -47,17 +47,17 @@ final class WatchedKeys {
         }
     }
 
-    /** Whose keys they are, the first one's if they belong to several; {@link SlotMap#NONE} if there are none. */
+    /** The group of the first watched key, or {@link SlotMap#NONE} if there is none. */
     int group() {
         return marks.isEmpty() ? SlotMap.NONE : marks.getFirst().group;
     }
 
-    /** The groups of all. */
+    /** The groups of all watched keys. */
     SortedSet<Integer> groups() {
         return marks.stream().map(mark -> mark.group).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether another group than this has one of them. */
+    /** Returns whether any watched key belongs to another group. */
     boolean anyOutside(int group) {
         for (Mark mark : marks) {
             if (mark.group != group) {
@@ -75,7 +75,7 @@ final class WatchedKeys {
         return marks.size() + more <= MAX;
     }
 
-    /** What asks a group to mark the keys of WATCH; null if all of them are watched already. */
+    /** Returns the request that makes a group mark the keys of WATCH, or null if all are already watched. */
     @Nullable Args ask(int database, Args watch, int ofGroup) {
         List<Mark> wanted = new ArrayList<>();
         for (int i = 1; i < watch.count(); i++) {
@@ -94,7 +94,7 @@ final class WatchedKeys {
         return words.request(InternalCommand.WATCH);
     }
 
-    /** Asks groups one after the other to mark the keys of WATCH, which is {@code whole}; {@code parts}: by group. */
+    /** Marks the keys of the WATCH request {@code whole} one group at a time. {@code parts} has the keys by group. */
     void askEach(Router router, Pending whole, CommandIndex commands, SortedMap<Integer, Args> parts) {
         if (parts.isEmpty()) {
             byte[] ok = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -115,7 +115,7 @@ final class WatchedKeys {
         });
     }
 
-    /** The group has marked what it was asked to; {@code lines} are those of an array of ids, one for each key. */
+    /** Records the marks that the group has set. {@code lines} are the lines of an array with one ID per key. */
     void marked(String[] lines) {
         for (int i = 0; i < asked.size(); i++) {
             Mark one = asked.get(i);
@@ -125,7 +125,7 @@ final class WatchedKeys {
         asked = List.of();
     }
 
-    /** Appends their number, and each with its mark. */
+    /** Appends the number of watched keys, then each key with its mark. */
     void appendTo(RequestBuilder words) {
         words.add(Integer.toString(marks.size()));
         marks.forEach(mark -> append(mark, words));
@@ -137,14 +137,14 @@ final class WatchedKeys {
         words.add(Long.toString(mark.id));
     }
 
-    /** What has a group take its marks away. */
+    /** Returns the request that makes a group release its marks. */
     Args release(int group) {
         RequestBuilder words = new RequestBuilder();
         marks.stream().filter(mark -> mark.group == group).forEach(mark -> append(mark, words));
         return words.request(InternalCommand.UNWATCH);
     }
 
-    /** Nothing is watched any more. */
+    /** Forgets all watched keys. */
     void clear() {
         marks.clear();
     }

@@ -1,4 +1,4 @@
-/** MULTI to EXEC: commands are kept, and go to their group as one. */
+/** Transactions: commands are queued from MULTI to EXEC and sent to their group as one. */
 @NullMarked
 package dev.balsa.proxy.transaction;
 

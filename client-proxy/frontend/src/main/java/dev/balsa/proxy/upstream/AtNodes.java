@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code BALSA AT <node | *> <command...>}: what nodes say of themselves, from any process of the cluster, over the
- * links that are there. Whoever serves the client has looked whether he may run both commands. What many people look at
- * again and again is asked once for all who want to know within a second. Thread-safe.
+ * {@code BALSA AT <node | *> <command...>}: runs a node-local command on any node, from any process of the cluster,
+ * over the existing links. The client's frontend has already checked the permissions for both commands. Frequently
+ * polled commands are executed once for all callers within a second. Thread-safe.
  */
 public final class AtNodes {
     private static final String ALL = "*";
     private static final int SHARED_MILLIS = 1_000;
-    /** Whoever looks at a cluster must not wait for the node that is the reason to look. */
+    /** An operator who inspects a cluster must not have to wait for the node that has the problem. */
     private static final int ANSWER_MILLIS = 2_500;
 
     private final Upstreams upstreams;
@@ -36,10 +36,10 @@ public final class AtNodes {
     }
 
     /**
-     * Answers a request, from any thread.
+     * Answers a request. May be called on any thread.
      *
-     * @param args stay as they are
-     * @param map says which nodes there are
+     * @param args must not change afterwards
+     * @param map lists the nodes
      */
     public void answer(Request request, Args args, ClusterMap map, CommandIndex commands) {
         Args inner = GroupEnvelope.inner(args);
@@ -61,7 +61,7 @@ public final class AtNodes {
     private CompletableFuture<byte[]> ask(Request request, Args inner, List<ClusterMap.Node> nodes, boolean all) {
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
         for (ClusterMap.Node node : nodes) {
-            String late = "ERR " + address(node) + " has not answered for " + ANSWER_MILLIS + " ms";
+            String late = "ERR " + address(node) + " did not answer within " + ANSWER_MILLIS + " ms";
             answers.add(upstreams.command(request.loop(), node.clusterAddress(), inner, request.protocol())
                     .completeOnTimeout(error(late), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                     .exceptionally(_ -> error("ERR " + address(node) + " cannot be reached")));
@@ -80,14 +80,14 @@ public final class AtNodes {
 
     private static String problem(@Nullable CommandEntry entry, List<ClusterMap.Node> nodes, String wanted) {
         if (entry == null || !isAboutNode(entry.name())) {
-            return "ERR BALSA AT is for what a node says of itself, like INFO, SLOWLOG GET or CLIENT LIST";
+            return "ERR BALSA AT supports only node-local commands, such as INFO, SLOWLOG GET or CLIENT LIST";
         }
         if (nodes.isEmpty()) {
-            return "ERR no node is '" + (wanted.length() > 128 ? wanted.substring(0, 128) : wanted)
-                    + "': name one by its id or address, or * for all";
+            return "ERR unknown node '" + (wanted.length() > 128 ? wanted.substring(0, 128) : wanted)
+                    + "': specify a node id or address, or * for all";
         }
         return nodes.stream().allMatch(node -> node.clusterPort() != 0) ? ""
-                : "ERR this server is alone: leave BALSA AT out";
+                : "ERR this server is standalone: omit BALSA AT";
     }
 
     private static boolean isAboutNode(String name) {
@@ -101,7 +101,7 @@ public final class AtNodes {
         };
     }
 
-    /** What consoles, {@code balsa top} and {@code balsa status --watch} ask for again and again. */
+    /** Returns whether consoles, {@code balsa top} or {@code balsa status --watch} poll this command. */
     private static boolean isPolled(String name) {
         return switch (InternalCommand.named(name)) {
             case BACKUPS, EVENTS, HISTORY, KEYS, SLOW, STATUS -> true;

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Links of requests that may wait for other clients, and of those that are long: each has one of its own until it is
- * answered, because requests and replies go one after the other. So the node sees a client behind a frontend as it sees
- * any other: when the link is closed, the client is gone. Owned by the loop.
+ * Dedicated links for blocking requests and long requests. Each request has its own link until it is answered, because
+ * a link handles requests and replies in sequence. The node thus sees a client behind a frontend like any other client:
+ * a closed link means that the client has disconnected. Owned by the event loop.
  */
 final class BlockingLinks {
     private static final long LOOK_AGAIN_MILLIS = 5;
@@ -43,7 +43,7 @@ final class BlockingLinks {
         return new ArrayList<>(all);
     }
 
-    /** @param enveloped whether the node is to be told the group */
+    /** @param enveloped true to send the group ID with the request */
     void submit(String address, Request request, Args args, int group, boolean enveloped) {
         LinkKey key = new LinkKey(address, request.database(), request.protocol(), Lane.BLOCKING,
                 links.sessionGroup(request, group));
@@ -57,19 +57,19 @@ final class BlockingLinks {
         waiting.put(request, link);
         link.submit(request, args, group, enveloped);
         if (!link.hasInFlight()) {
-            // Refused at once.
+            // The request was refused synchronously.
             released(link, request);
         }
     }
 
-    /** The request has been answered: the link may serve the next one. */
+    /** Returns the link to the pool after its request has been answered. */
     private void released(NodeLink link, Request request) {
         if (waiting.remove(request, link) && all.contains(link)) {
             free.computeIfAbsent(link.key(), _ -> new ArrayDeque<>()).addLast(link);
         }
     }
 
-    /** The link is not used any more. */
+    /** Removes a link that is no longer used. */
     void remove(NodeLink link) {
         if (all.remove(link)) {
             ArrayDeque<NodeLink> idle = free.get(link.key());
@@ -79,7 +79,7 @@ final class BlockingLinks {
         }
     }
 
-    /** The request is to wait no longer. */
+    /** Unblocks a request. */
     void unblock(Request request) {
         NodeLink link = waiting.get(request);
         Request.Unblock how = request.unblocked();
@@ -92,7 +92,7 @@ final class BlockingLinks {
             Args unblock = Args.of("CLIENT", "UNBLOCK", Long.toString(link.clientId()), how.name());
             var _ = links.ask(link.key().address(), unblock, 2, Lane.CONTROL);
         } else {
-            // It is not connected yet.
+            // The link is not connected yet.
             var _ = loop.schedule(() -> unblock(request), LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

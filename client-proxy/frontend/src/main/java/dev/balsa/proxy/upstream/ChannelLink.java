@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to one node that brings messages: RESP3, subscribed to what the process's clients listen to. Opened
- * again after a break, with everything subscribed anew. Owned by its event loop.
+ * A RESP3 connection to one node that receives the messages for this process's subscribers. After a failure it
+ * reconnects and resubscribes. Owned by its event loop.
  */
 final class ChannelLink {
     private static final Logger log = LoggerFactory.getLogger(ChannelLink.class);
     private static final int BACKOFF_FIRST_MILLIS = 20;
-    /** Names in one SUBSCRIBE. */
+    /** The maximum number of names in one SUBSCRIBE. */
     private static final int NAMES_MAX = 1_000;
     private static final long SILENCE_MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -44,7 +44,7 @@ final class ChannelLink {
     private int backoffMillis;
     private long notBeforeNanos;
     private boolean closed;
-    /** Whether changes that are not heard may make copies old that are kept. */
+    /** True if missed changes may have made cached values stale. */
     private boolean missed;
 
     ChannelLink(ChannelLinks owner, String address, UpstreamSettings settings, EventLoop loop) {
@@ -55,7 +55,7 @@ final class ChannelLink {
         this.notBeforeNanos = System.nanoTime();
     }
 
-    /** Opens the connection when it is time to, and has the node show that it lives. */
+    /** Reconnects when the backoff has elapsed, and checks that the node is alive. */
     void tick(long nowNanos) {
         Attempt current = attempt;
         if (current != null) {
@@ -89,7 +89,7 @@ final class ChannelLink {
         sendCommand(kind.unsubscribe(), name);
     }
 
-    /** The prefixes that the process wants to hear of are others. */
+    /** Called when the tracked prefixes have changed. */
     void track() {
         Attempt current = attempt;
         if (current != null && current.greeted) {
@@ -100,7 +100,7 @@ final class ChannelLink {
         }
     }
 
-    /** Whether changes may have gone unheard that make copies old. */
+    /** True if missed changes may have made cached values stale. */
     boolean missed() {
         return missed;
     }
@@ -109,7 +109,7 @@ final class ChannelLink {
         missed = value;
     }
 
-    /** Not yet connected: subscribes to everything as soon as it is. */
+    /** Does nothing while disconnected: connecting subscribes to everything. */
     private void sendCommand(String word, ChannelName name) {
         Attempt current = attempt;
         if (current != null && current.greeted) {
@@ -121,7 +121,7 @@ final class ChannelLink {
         }
     }
 
-    /** Runs {@code then} when the node has carried out all that it was told; at once if it cannot be reached now. */
+    /** Runs {@code then} when the node has executed all commands sent so far, or immediately if it is unreachable. */
     void whenCaughtUp(Runnable then) {
         Attempt current = attempt;
         if (current == null) {
@@ -143,20 +143,20 @@ final class ChannelLink {
         }
     }
 
-    /** A PING, when it was sent or somewhat earlier, and what its PONG begins. */
+    /** A PING, with a lower bound on its send time and the callback for its PONG. */
     private record Asked(long nanos, Runnable then) {}
 
-    /** One connection, from the attempt to make it to its end. */
+    /** One connection, from the connect attempt until it closes. */
     private final class Attempt extends ChannelInboundHandlerAdapter {
         private final ByteQueue replies = new ByteQueue();
         private final RespReplyDecoder decoder = new RespReplyDecoder();
-        /** Who waits for which PONG, in order. */
+        /** The PINGs that await their PONG, in order. */
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
         private final long sinceNanos = System.nanoTime();
-        /** What the node sends now, it sends after this. */
+        /** A lower bound on the send time of everything that the node sends from now on. */
         private long confirmedNanos = sinceNanos;
         private boolean changesSinceConfirmed;
-        /** Whether it has been asked for changes, and said so. */
+        /** True once the node has confirmed the subscription to changes. */
         private boolean tracks;
         private @Nullable Channel channel;
         private boolean greeted;
@@ -172,7 +172,7 @@ final class ChannelLink {
             }
             greeted = true;
             if (!owner.trackedPrefixes().isEmpty()) {
-                // Ahead of those who wait for it.
+                // This callback must run before those that wait for the subscription.
                 waiting.addFirst(new Asked(sinceNanos, track()));
             }
             for (int i = 0; i < waiting.size(); i++) {
@@ -181,14 +181,14 @@ final class ChannelLink {
             send();
         }
 
-        /** Says which changes are to be sent here; returns what to run when the node has confirmed it. */
+        /** Writes the subscription to changes. Returns the callback to run when the node has confirmed it. */
         private Runnable track() {
             List<byte[]> prefixes = owner.trackedPrefixes();
             long asked = owner.trackedChanges();
             out.array(2L + prefixes.size());
             InternalCommand.TRACK.words(prefixes).forEach(out::bulk);
             return () -> {
-                // Others may be wanted meanwhile: then they are confirmed by the next PONG.
+                // If the prefixes have changed meanwhile, the next PONG confirms them.
                 if (attempt == this && owner.trackedChanges() == asked) {
                     tracks = !prefixes.isEmpty();
                     if (tracks) {
@@ -228,7 +228,7 @@ final class ChannelLink {
             }
         }
 
-        /** Runs {@code then} when the node has carried out all that it was told. */
+        /** Runs {@code then} when the node has executed all commands sent so far. */
         void ask(Runnable then) {
             waiting.addLast(new Asked(System.nanoTime(), then));
             out.reset();
@@ -238,9 +238,9 @@ final class ChannelLink {
 
         void tick(long nowNanos) {
             if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
-                lost("not connected within " + settings.connectTimeoutMillis() + " ms");
+                lost("connect timeout after " + settings.connectTimeoutMillis() + " ms");
             } else if (nowNanos - heardNanos > SILENCE_MAX_NANOS) {
-                lost("nothing heard for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - heardNanos) + " s");
+                lost("timeout: no data received for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - heardNanos) + " s");
             } else if (greeted && (nowNanos - heardNanos > SILENCE_MAX_NANOS / 3
                     || changesSinceConfirmed && waiting.isEmpty())) {
                 ask(() -> {});
@@ -267,7 +267,7 @@ final class ChannelLink {
                     return;
                 }
                 if (length < 0) {
-                    lost("not a reply: " + decoder.error());
+                    lost("malformed reply: " + decoder.error());
                     return;
                 }
                 RespReply reply = RespReply.parse(replies.array(), from, from + length);
@@ -280,7 +280,7 @@ final class ChannelLink {
             switch (reply) {
                 case RespReply.Push(List<RespReply> items) -> message(items);
                 case RespReply.Error(String line) -> {
-                    log.warn("{} refuses to bring messages: {}", address, line);
+                    log.warn("{} rejected the Pub/Sub link: {}", address, line);
                     lost(line);
                 }
                 case RespReply.Simple(String text) when text.equals("PONG") -> {
@@ -293,7 +293,7 @@ final class ChannelLink {
                     }
                 }
                 default -> {
-                    // HELLO's and SETINFO's.
+                    // The replies to HELLO and SETINFO.
                 }
             }
         }
@@ -346,7 +346,7 @@ final class ChannelLink {
             }
             attempt = null;
             owner.lost(ChannelLink.this, address, tracks);
-            log.debug("messages of {} are cut off: {}", address, reason);
+            log.debug("Pub/Sub link to {} lost: {}", address, reason);
             Channel open = channel;
             if (open != null) {
                 var _ = open.close();

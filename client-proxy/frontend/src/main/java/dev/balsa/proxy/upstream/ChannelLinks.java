@@ -23,15 +23,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Brings the messages of other processes here: subscribes at each of them to what this process's clients listen to,
- * over one connection to each, which opens with the first subscription. Messages that a node sends while its link is
- * broken are lost, as they are for a client.
+ * Receives the messages of other processes: subscribes on each of them to the channels of local clients, over one
+ * connection per process, which opens with the first subscription. Messages that a node sends while its link is down
+ * are lost, as they are for a client.
  *
  * <p>Owned by one event loop; the methods of {@link MessageSource} may be called from any thread.
  */
 public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoCloseable {
     private static final int LOOK_MILLIS = 500;
-    /** A client waits no longer for a node to learn of its subscription. */
+    /** The maximum time that a client waits for the nodes to confirm its subscription. */
     private static final int ESTABLISH_MAX_MILLIS = 1_000;
 
     private final Channels channels;
@@ -45,13 +45,13 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     private final Future<?> looking;
     private List<byte[]> trackedPrefixes = List.of();
     private long trackedChanges;
-    /** Addresses of nodes that send every change that is wanted. */
+    /** The addresses of the nodes that have confirmed the current subscription to changes. */
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     /**
-     * @param nodes cluster addresses of the processes where messages are published, without this one; asked now and
-     *     then
+     * @param nodes supplies the cluster addresses of the other processes where messages are published; polled
+     *     periodically
      */
     public ChannelLinks(
             Channels channels, Invalidations invalidations, UpstreamSettings settings, EventLoop loop,
@@ -119,7 +119,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         });
     }
 
-    /** Runs something when it was called for by all, or is overdue. Owned by the loop. */
+    /** Runs a callback once, after a given number of calls or on timeout. Owned by the event loop. */
     private static final class Once implements Runnable {
         private final AtomicInteger left;
         private final Runnable done;
@@ -152,13 +152,13 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                 return;
             }
             boolean begins = trackedPrefixes.isEmpty();
-            // Until a node has confirmed it, nothing read there may be kept.
+            // Values read from a node must not be cached until it has confirmed the new prefixes.
             heard.clear();
             trackedPrefixes = prefixes;
             trackedChanges++;
             follow();
             if (begins) {
-                // Nobody has copies yet.
+                // No client has cached anything yet.
                 links.values().forEach(link -> link.missed(false));
             }
             links.values().forEach(ChannelLink::track);
@@ -173,7 +173,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return same;
     }
 
-    /** Clients read and keep copies from now on, and a node whose changes do not arrive may come to lead. */
+    /** Clients start caching at this point, and a node whose changes are not received may become a leader. */
     private void onTrackingStarted() {
         links.forEach((address, link) -> link.missed(link.missed() || !heard.contains(address)));
     }
@@ -183,7 +183,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return heard.contains(address);
     }
 
-    /** From now on the node's changes arrive. */
+    /** Called when the node's changes start to arrive. */
     void onSubscribed(ChannelLink link, String address) {
         heard.add(address);
         if (link.missed()) {
@@ -193,9 +193,9 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     }
 
     /**
-     * The node's changes arrive no longer.
+     * Called when the link to a node is lost.
      *
-     * @param tracked whether they did
+     * @param tracked true if the node's changes were being received
      */
     void lost(ChannelLink link, String address, boolean tracked) {
         heard.remove(address);
@@ -211,7 +211,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return trackedPrefixes;
     }
 
-    /** How often {@link #trackedPrefixes} have changed. */
+    /** The number of times that {@link #trackedPrefixes} has changed. */
     long trackedChanges() {
         return trackedChanges;
     }
@@ -228,7 +228,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return established.computeIfAbsent(kind, _ -> ConcurrentHashMap.newKeySet());
     }
 
-    /** What a link subscribes to when it is opened. */
+    /** The names that a link subscribes to when it connects. */
     Set<ChannelName> wanted(ChannelKind kind) {
         return names(kind);
     }
@@ -251,7 +251,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
         return !trackedPrefixes.isEmpty() || wanted.values().stream().anyMatch(names -> !names.isEmpty());
     }
 
-    /** A link to each node that there is now. */
+    /** Opens and closes links so that there is one to each current node. */
     private void follow() {
         if (closed) {
             return;

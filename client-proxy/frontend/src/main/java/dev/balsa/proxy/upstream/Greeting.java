@@ -7,7 +7,7 @@ import dev.balsa.proxy.acl.LinkSecret;
 import dev.balsa.proxy.upstream.LinkKey.Lane;
 import java.util.List;
 
-/** What a link says first on a new connection. Used once. */
+/** The handshake that a link sends on a new connection. Single use. */
 final class Greeting {
     private final RespWriter text = new RespWriter(128);
     private int replies;
@@ -42,7 +42,7 @@ final class Greeting {
         return text;
     }
 
-    /** How many replies come before those of requests. */
+    /** The number of handshake replies, which precede the replies to requests. */
     int replies() {
         return replies;
     }

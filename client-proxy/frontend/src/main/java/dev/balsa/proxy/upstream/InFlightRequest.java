@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 final class InFlightRequest {
     @Nullable Request request;
     int group;
-    /** What of it lies in the link's queue. */
+    /** The number of its bytes in the link's queue. */
     int bytes;
-    /** A long request, whose arguments are sent from where they lie; else null. */
+    /** The arguments of a long request, which are sent without copying; otherwise null. */
     @Nullable Args kept;
-    /** Words that stand before the request itself. */
+    /** The number of envelope arguments that precede the request. */
     int envelopeWords;
-    /** Position of the request's end in all that was ever queued on the link. */
+    /** The offset of the request's end in the link's total output stream. */
     long end;
-    /** Whether a part of the reply was given to the request. */
+    /** True if a part of the reply has been delivered. */
     boolean begun;
-    /** Whether it is a read that waits, and may as well do so at the next leader. */
+    /** True for a blocking read that can be resumed at the next leader. */
     boolean waitsAnywhere;
     boolean seen;
 
@@ -30,7 +30,7 @@ final class InFlightRequest {
         return before;
     }
 
-    /** Whether its group is known to have another leader than the node at that address. */
+    /** Returns whether the request's group is known to have a leader other than the node at this address. */
     boolean isLedElsewhere(LeaderSource leaders, String address) {
         String leader = group < 0 ? "" : leaders.leaderAddress(group);
         return !leader.isEmpty() && !leader.equals(address);
@@ -39,7 +39,7 @@ final class InFlightRequest {
     Request request() {
         Request r = request;
         if (r == null) {
-            throw new IllegalStateException("a request that is not in flight");
+            throw new IllegalStateException("the request is not in flight");
         }
         return r;
     }

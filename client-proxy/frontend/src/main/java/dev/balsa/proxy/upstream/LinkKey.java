@@ -1,30 +1,31 @@
 package dev.balsa.proxy.upstream;
 
 /**
- * What a link is for. Immutable.
+ * The destination and purpose of a link. Immutable.
  *
- * @param address of the node, {@code host:port}
+ * @param address the node's {@code host:port}
  * @param protocol 2 or 3
- * @param group whose writes it numbers; {@link #NO_GROUP}: it is for all, and numbers none
+ * @param group the group with which the link has a session; {@link #NO_GROUP} for a link that serves all groups without
+ *     sequence numbers
  */
 record LinkKey(String address, int database, int protocol, Lane lane, int group) {
     static final int NO_GROUP = -1;
 
-    /** Links of their own keep what may be fast from waiting behind what is slow. */
+    /** Separate links prevent head-of-line blocking of fast requests by slow ones. */
     enum Lane {
         /** Writes, and reads that come after a write of the same client. */
         WRITES,
-        /** Reads that wait for nothing. */
+        /** Reads that do not depend on an earlier write. */
         READS,
-        /** One command that may wait for long; the link is its own meanwhile. */
+        /** One command that may block for a long time and has exclusive use of the link. */
         BLOCKING,
         /** Messages that end a transaction. They must not queue behind a command that waits for its locks. */
         LOANS,
-        /** Administration on behalf of clients; may take long. */
+        /** Administrative commands of clients, which may be slow. */
         ADMIN,
-        /** Questions to groups what became of writes; they wait for the log. */
+        /** Session recovery queries about the outcome of writes, which wait for the log. */
         RESUMING,
-        /** Questions of this process itself, and PING: always answered soon by a node that lives. */
+        /** This process's own queries and PING, which a live node always answers promptly. */
         CONTROL
     }
 }

@@ -3,11 +3,11 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proxy.backend.Request;
 
 /**
- * The reply that comes through a link in parts, as fast as its client takes it. One that is really long, or whose
- * client is slow, gets the link for itself, so that no others' replies stand behind it. Owned by the link's loop.
+ * A reply that is streamed through a link in parts, at the pace of its client. A very long reply, or one with a slow
+ * client, gets exclusive use of the link, so that it does not delay other replies. Owned by the link's event loop.
  */
 final class LongReply implements Request.Rest {
-    /** Up to so much others may wait behind it. */
+    /** The size up to which other replies may wait behind this one. */
     private static final int SHORT_MAX_BYTES = 1 << 20;
 
     private final Runnable onWanted;
@@ -26,12 +26,12 @@ final class LongReply implements Request.Rest {
         request.replyPart(array, offset, length, this);
     }
 
-    /** Whether the client is to take what it was given first. */
+    /** True while the client has yet to read the previous part. */
     boolean isHeldUp() {
         return !wanted;
     }
 
-    /** Whether others should not wait behind it. */
+    /** True if other replies should not wait behind this one. */
     boolean delaysOthers() {
         return !wanted || bytes > SHORT_MAX_BYTES;
     }
@@ -51,7 +51,7 @@ final class LongReply implements Request.Rest {
 
     @Override
     public void cancel() {
-        // Nobody will ask for the next part, and others' replies may stand behind it.
+        // The next part will never be requested, and other replies may be queued behind it.
         wanted = true;
         onCancelled.run();
     }

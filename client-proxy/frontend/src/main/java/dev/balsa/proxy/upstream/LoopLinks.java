@@ -27,10 +27,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The links of one event loop, and the watch over the nodes behind them. Owned by the loop. */
+/** The links of one event loop, and the health checks of their nodes. Owned by the event loop. */
 final class LoopLinks {
     private static final int TIMEOUT = 5;
-    /** Stands for every query that the process itself sends to a node. */
+    /** A placeholder spec for every query that the process itself sends to a node. */
     private static final CommandSpec CONTROL = new CommandSpec("control", -1, CommandFlag.READONLY.bit(), 0, 0, 0,
             List.of(), List.of(), List.of(), CommandSpec.Doc.NONE);
 
@@ -39,14 +39,14 @@ final class LoopLinks {
     private final LeaderSource leaders;
     private final Future<?> watching;
     private final Map<LinkKey, NodeLink> links = new HashMap<>();
-    /** Links that a long reply has, or had, for itself. */
+    /** Links that are or were dedicated to a long reply. */
     private final List<NodeLink> ofLongReplies = new ArrayList<>();
     private final Map<String, Long> pinged = new HashMap<>();
     private final Map<String, Long> failing = new HashMap<>();
     private final BlockingLinks blocking;
     private final Upstreams upstreams;
     private final SessionRecovery sessionRecovery;
-    /** Where the writes of each group go that are numbered. */
+    /** For each group, the node that receives its writes with sequence numbers. */
     private final Map<Integer, String> writersAt = new HashMap<>();
     private @Nullable NodeLink last;
 
@@ -82,9 +82,9 @@ final class LoopLinks {
         link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
     }
 
-    /** The group of a link that numbers writes, for a request that needs one. */
+    /** Returns the request's group if it needs a link with a session, otherwise {@link LinkKey#NO_GROUP}. */
     int sessionGroup(Request request, int group) {
-        // A message is in no log: the group would say that it has not run, and it would be heard twice.
+        // Messages are not logged: session recovery would report one as not executed, and it would be delivered twice.
         if (group < 0 || request.spec().isReadOnly() && !request.followsWrite()
                 || request.spec().has(CommandFlag.PUBSUB)) {
             return LinkKey.NO_GROUP;
@@ -105,7 +105,7 @@ final class LoopLinks {
         };
     }
 
-    /** Whether writes of the group are under way elsewhere, or nobody knows yet what became of them. */
+    /** Returns whether writes of the group are in flight to another node, or their outcome is still being recovered. */
     private boolean mustWait(String address, int group) {
         if (!address.equals(writersAt.get(group))) {
             writersAt.put(group, address);
@@ -118,7 +118,7 @@ final class LoopLinks {
         return sessionRecovery.isRunning(group);
     }
 
-    /** Another node leads the group: its writes are not sent to others any more. */
+    /** Called when the group has a new leader; stops sending its writes to other nodes. */
     void leave(int group, String leader) {
         for (NodeLink link : all()) {
             if (link.key().group() == group && !link.key().address().equals(leader)) {
@@ -131,7 +131,7 @@ final class LoopLinks {
         return sessionRecovery;
     }
 
-    /** The links of requests that wait. */
+    /** The links of blocking requests. */
     BlockingLinks blocking() {
         return blocking;
     }
@@ -185,7 +185,7 @@ final class LoopLinks {
         return link;
     }
 
-    /** The link for everything else than a long reply, which keeps this one for itself. */
+    /** Dedicates a link to a long reply and returns its replacement for all other requests. */
     private NodeLink another(NodeLink taken) {
         LinkKey key = taken.key();
         links.remove(key, taken);
@@ -195,7 +195,7 @@ final class LoopLinks {
         return link(key.address(), key.database(), key.protocol(), key.lane(), key.group());
     }
 
-    /** Asks nodes that owe replies whether they live; gives up those that do not answer, and links that nobody uses. */
+    /** Pings nodes with outstanding replies, and closes idle links and those to unresponsive nodes. */
     private void watch() {
         long now = System.nanoTime();
         List<String> owing = new ArrayList<>();
@@ -212,8 +212,9 @@ final class LoopLinks {
             if (link.key().group() != LinkKey.NO_GROUP && link.isLedElsewhere()) {
                 link.leave();
             } else if (link.key().lane() == Lane.READS && link.waitsAtFormerLeader()) {
-                // One that is cut off from its group answers PING but no read, and those of all groups wait behind it.
-                link.close("a read waits at a node that leads its group no longer");
+                // A node partitioned from its group answers PING but not the read, which blocks the reads of all
+                // groups.
+                link.close("a read is waiting on a node that no longer leads its group");
             }
         }
         for (String address : owing) {
@@ -231,7 +232,7 @@ final class LoopLinks {
             if (failure == null) {
                 failing.remove(address);
             } else if (now - failing.computeIfAbsent(address, _ -> now) > timeoutNanos()) {
-                // One failure may be that of the connection it was asked on; those of the requests tell for themselves.
+                // A single failure may affect only the PING's connection; the other links detect their own failures.
                 failing.remove(address);
                 closeAll(address, "PING keeps failing: " + failure.getMessage());
             }
@@ -240,9 +241,9 @@ final class LoopLinks {
     }
 
     /**
-     * The node does not answer. Giving it up makes the outcome of every write that waits there unknown, so that waits
-     * until another node leads, or for {@link #TIMEOUT} timeouts: it, or this process, may only have stood still for
-     * a moment.
+     * Handles a PING timeout. Closing the node's links makes the outcome of every write in flight there unknown, so
+     * that is deferred until another node leads or {@link #TIMEOUT} timeouts have passed: the node or this process may
+     * only have stalled briefly.
      */
     private void overdue(String address, CompletableFuture<byte[]> pong, long since) {
         if (pong.isDone()) {

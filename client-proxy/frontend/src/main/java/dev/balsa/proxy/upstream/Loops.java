@@ -12,19 +12,19 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 
-/** Connections on a given event loop. Stateless. */
+/** Opens outgoing connections on a given event loop. Stateless. */
 final class Loops {
-    /** So long after its last word a node is asked by the system whether it is there; it may think for hours. */
+    /** The idle time before TCP keepalive probes. A node may legitimately take hours to reply. */
     private static final int KEEPALIVE_SECONDS = 60;
 
     private Loops() {}
 
     /**
-     * Begins to connect.
+     * Starts to connect.
      *
-     * @param link what is at this end of the connection, behind TLS if that is configured
+     * @param link the handler for this end of the connection, placed behind TLS if that is configured
      * @param address {@code host:port}
-     * @throws RuntimeException if it is no address, or there is not even a socket, as when too many files are open
+     * @throws RuntimeException if the address is invalid or no socket can be created, as when too many files are open
      */
     static ChannelFuture connect(EventLoop loop, UpstreamSettings settings, ChannelHandler link, String address) {
         int colon = address.lastIndexOf(':');
@@ -32,7 +32,7 @@ final class Loops {
                 .connect(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         Throwable failure = connecting.cause();
         if (failure != null) {
-            // A listener would hear of it before the caller has noted its request, or on another thread than the loop.
+            // A listener would be called before the caller has registered its request, or outside the event loop.
             throw new ChannelException(root(failure).toString(), failure);
         }
         IoTransport.keepAlive(connecting.channel(), KEEPALIVE_SECONDS);

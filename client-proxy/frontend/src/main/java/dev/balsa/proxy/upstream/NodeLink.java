@@ -32,11 +32,11 @@ import org.slf4j.event.Level;
 
 /**
  * A pipelined connection to a node's cluster port. Requests are kept until they are answered, so that a refused or
- * unsent one can be given back; replies pass through as bytes, those of long reads as they come.
+ * unsent one can be returned to its sender. Replies pass through as bytes; long read replies are streamed.
  *
- * <p>When the link is lost, what was not handed to the socket was not executed; of what was, reads are given back (they
- * may be tried again), and the outcome of writes is unknown. Connects when it is first used; after a failure not before
- * a pause, which doubles.
+ * <p>When the link is lost, requests that were not written to the socket were not executed. Of those that were, reads
+ * are returned for a retry, and the outcome of writes is unknown. The link connects on first use, and after a failure
+ * with exponential backoff.
  *
  * <p>Owned by its event loop.
  */
@@ -44,7 +44,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(NodeLink.class);
     private static final int BACKOFF_FIRST_MILLIS = 10;
     private static final int FREE_MAX = 1024;
-    /** A reply that is not complete with so much is passed on in parts. */
+    /** A reply that is still incomplete at this size is forwarded in parts. */
     private static final int PART_BYTES = 64 << 10;
 
     private enum State { IDLE, CONNECTING, GREETING, READY }
@@ -66,7 +66,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private @Nullable Channel channel;
     private boolean flushScheduled;
     private boolean refusalTold;
-    /** Whoever is there says that the node of this address is elsewhere: its name points to another host now. */
+    /**
+     * True if the peer redirected to this link's own address, which means that the name now resolves to another host.
+     */
     private boolean astray;
     private int greetings;
     private int backoffMillis;
@@ -76,9 +78,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private long clientId;
     private BiConsumer<NodeLink, Request> onEmpty = (link, request) -> {};
     private @Nullable UnaryOperator<NodeLink> successor;
-    /** Whether a long reply has the link for itself. */
+    /** True while a long reply has exclusive use of the link. */
     private boolean alone;
-    /** Whether replies will come for requests that went to another link. */
+    /** True if replies will arrive for requests that were moved to another link. */
     private boolean owesReplies;
 
     NodeLink(LinkKey key, UpstreamSettings settings, LeaderSource leaders, EventLoop loop,
@@ -91,21 +93,24 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.lastUsedNanos = System.nanoTime();
     }
 
-    /** Called when a request of a link that has one at a time was answered, before the request is. */
+    /**
+     * Sets the listener for a link that carries one request at a time. It is called just before the request is
+     * answered.
+     */
     void onEmpty(BiConsumer<NodeLink, Request> listener) {
         onEmpty = listener;
     }
 
     /**
-     * Lets a long reply have the link for itself.
+     * Allows a long reply to take exclusive use of the link.
      *
-     * @param other gives the link for everything else, from when it is called on
+     * @param other returns the link that serves all other requests from then on
      */
     void successor(UnaryOperator<NodeLink> other) {
         successor = other;
     }
 
-    /** The number that the node has given this client, where requests may wait; 0 until it is known. */
+    /** The node's client ID for this link, if it carries blocking requests; 0 until it is known. */
     long clientId() {
         return state == State.READY ? clientId : 0;
     }
@@ -113,9 +118,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     // -- requests -----------------------------------------------------------------------------------------------
 
     /**
-     * Sends a request, or refuses it at once.
+     * Sends a request, or refuses it synchronously.
      *
-     * @param group whose command it is; when {@code enveloped}, the node is told
+     * @param group the command's group, which is sent to the node if {@code enveloped} is true
      */
     void submit(Request request, Args args, int group, boolean enveloped) {
         if (requests.size() >= settings.inFlightMaxBytes()) {
@@ -124,10 +129,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         if (numbers.areToBeAskedForAgain()) {
             if (!inFlight.isEmpty()) {
-                request.notExecuted(new Refusal.Busy("The link begins anew"), args);
+                request.notExecuted(new Refusal.Busy("The link is reconnecting"), args);
                 return;
             }
-            close("the group may resume writes by now");
+            close("reconnecting to retry opening a session");
         }
         if (state == State.IDLE && !connect()) {
             refuse(request, group, args);
@@ -172,8 +177,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         try {
             out = requests.next(open.alloc(), inFlight.getLast());
         } catch (OutOfMemoryError full) {
-            // Netty's memory outside the heap. Nobody would send these later.
-            lost(attempt, "there is no memory for a request");
+            // Netty's direct memory is exhausted. Nothing would trigger another flush, so close the link.
+            lost(attempt, "out of memory for a request");
             return;
         }
         var _ = open.writeAndFlush(out, open.voidPromise());
@@ -182,7 +187,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The node has read: a long request goes on. */
+    /** Continues to send a long request after the node has read some of it. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (isCurrent(ctx) && ctx.channel().isWritable() && requests.unsent() > 0) {
@@ -204,7 +209,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         } catch (RuntimeException e) {
             if (!refusalTold) {
                 refusalTold = true;
-                log.warn("{} cannot be connected to: {}", key.address(), e.getMessage());
+                log.warn("cannot connect to {}: {}", key.address(), e.getMessage());
             }
             state = State.IDLE;
             pause();
@@ -222,13 +227,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private void overdue(long ofAttempt) {
         if (attempt == ofAttempt && state != State.READY) {
-            lost(ofAttempt, "no greeting within " + settings.connectTimeoutMillis() + " ms");
+            lost(ofAttempt, "handshake timeout after " + settings.connectTimeoutMillis() + " ms");
         }
     }
 
     @Override
     public boolean isSharable() {
-        return true; // One handler for one connection after another, never for two at once.
+        return true; // The handler is reused for successive connections, never for two concurrently.
     }
 
     @Override
@@ -273,10 +278,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (length == RespReplyDecoder.ERROR || (state == State.READY && inFlight.isEmpty())) {
-                lost(attempt, length < 0 ? "not a reply: " + replyDecoder.error() : "a reply that nobody asked for");
+                lost(attempt, length < 0 ? "malformed reply: " + replyDecoder.error()
+                        : "unexpected reply without a request");
                 return;
             }
-            // Taken before it is passed on, because the link may be closed meanwhile; the bytes stay where they are.
+            // Consume before forwarding, because the link may be closed meanwhile; the bytes stay in place.
             byte[] array = replies.array();
             replies.consumed(length);
             if (state == State.GREETING) {
@@ -287,7 +293,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Gives the beginning of a long reply to whom it is for, as far as it has come. */
+    /** Forwards the part of a long reply that has arrived so far. */
     private void passOn() {
         InFlightRequest first = inFlight.peekFirst();
         if (replies.size() < PART_BYTES || state != State.READY || first == null || key.lane() == Lane.BLOCKING
@@ -313,7 +319,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The first request keeps this link; the others are reads, and are asked again. */
+    /** The first request keeps this link. The others are reads and are resent on {@code other}. */
     private void sendOthersElsewhere(NodeLink other) {
         alone = true;
         InFlightRequest first = inFlight.removeFirst();
@@ -332,7 +338,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         inFlight.addFirst(first);
     }
 
-    /** The client has taken what it was given of the long reply. */
+    /** Resumes reading after the client has accepted a part of the long reply. */
     private void readOn() {
         Channel open = channel;
         if (open != null && !open.config().isAutoRead()) {
@@ -340,22 +346,24 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The client of the long reply is gone. */
+    /** Called when the client of the long reply has disconnected. */
     private void unwanted() {
         long ofAttempt = attempt;
         if (alone) {
-            loop.execute(() -> lost(ofAttempt, "the client is gone"));
+            loop.execute(() -> lost(ofAttempt, "the client has disconnected"));
         }
     }
 
-    /** The first request was answered: others may use the link again, if nothing comes that is for nobody. */
+    /**
+     * Makes the link shared again after the first request is answered, or closes it if orphaned replies would follow.
+     */
     private void endLongReply() {
         longReply.end();
         if (alone) {
             alone = false;
             readOn();
             if (owesReplies) {
-                lost(attempt, "the rest of its replies was asked for elsewhere");
+                lost(attempt, "its remaining requests were moved to another link");
             }
         }
     }
@@ -365,8 +373,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         String error = array[from] == '-' ? errorLine(array, from, length) : "";
         if (!error.isEmpty() && (!wantsNumbers || refusal(key.group(), error) != null)) {
             log.atLevel(wantsNumbers ? Level.DEBUG : Level.WARN)
-                    .log("{} refuses the connection: {}", key.address(), error);
-            // The node is there; what it waits for may take no time.
+                    .log("{} rejected the handshake: {}", key.address(), error);
+            // The node is up and may be ready very soon, so reset the backoff.
             backoffMillis = wantsNumbers ? 0 : backoffMillis;
             lost(attempt, error);
             return;
@@ -391,7 +399,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         String error = bytes[from] == '-' && !entry.begun ? errorLine(bytes, from, length) : "";
         if (numbers.count() && error.equals(ErrorCode.OUTCOME_UNKNOWN.line())) {
             inFlight.addFirst(entry);
-            lost(attempt, "it leads no longer");
+            lost(attempt, "the leader stepped down");
             return;
         }
         numbers.answered(length);
@@ -399,7 +407,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (error.equals(ErrorCode.OUTCOME_UNKNOWN.line())) {
             requests.remove(entry);
             recycle(entry);
-            request.outcomeUnknown(key.address() + " leads no longer");
+            request.outcomeUnknown(key.address() + " stepped down as leader");
             return;
         }
         Refusal refusal = error.isEmpty() ? null : refusal(entry.group, error);
@@ -414,9 +422,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         endLongReply();
         if (!whole) {
-            lost(attempt, "it was answered before it was sent");
+            lost(attempt, "a reply arrived before its request was fully sent");
         } else if (astray && inFlight.isEmpty()) {
-            lost(attempt, "another node is there");
+            lost(attempt, "the address resolves to another node");
         }
     }
 
@@ -431,7 +439,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return new String(bytes, from + 1, Math.min(length - 3, 256), StandardCharsets.ISO_8859_1);
     }
 
-    /** What an error reply of a node means for the request, or null: it is the client's answer. */
+    /** Converts a node's error reply to a refusal, or returns null if the error is the client's reply. */
     private @Nullable Refusal refusal(int group, String line) {
         int slot = ErrorCode.migratingSlot(line);
         Refusal moving = slot < 0 ? null : new Refusal.Migrating(slot);
@@ -460,7 +468,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // -- losing the node ----------------------------------------------------------------------------------------
+    // -- connection loss ----------------------------------------------------------------------------------------
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
@@ -473,33 +481,33 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (isCurrent(ctx)) {
             if (cause instanceof DecoderException && !refusalTold) {
-                // TLS: the certificate of one side does not please the other. It is tried again, but told once.
+                // One side has rejected the other's TLS certificate. The link retries, but logs only once.
                 refusalTold = true;
-                log.warn("{} cannot be spoken to by TLS: {}", key.address(), cause.getMessage());
+                log.warn("TLS handshake with {} failed: {}", key.address(), cause.getMessage());
             }
             lost(attempt, cause.toString());
         }
         var _ = ctx.close();
     }
 
-    /** Closes the connection; every request gets its answer. */
+    /** Closes the connection and completes every request. */
     void close(String reason) {
         lost(attempt, reason);
     }
 
-    /** Closes the connection because the client behind it is gone; its request's outcome is unknown. */
+    /** Closes the connection because its client has disconnected. The outcome of the request is unknown. */
     void abandon() {
         for (InFlightRequest entry : inFlight) {
             entry.group = -1;
         }
-        lost(attempt, "the client is gone");
+        lost(attempt, "the client has disconnected");
     }
 
     private void lost(long ofAttempt, String reason) {
         if (ofAttempt != attempt || state == State.IDLE) {
             return;
         }
-        log.debug("{} is lost: {}", key, reason);
+        log.debug("link {} lost: {}", key, reason);
         Channel old = channel;
         channel = null;
         state = State.IDLE;
@@ -515,13 +523,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             var _ = old.close();
         }
         SessionRecovery.Recovery resumption = numbers.lost(key.address() + ": " + reason);
-        // What is submitted while the others are told is still to be sent.
+        // Requests that the callbacks below submit must still be sent.
         long sent = requests.sendNoMore();
         for (int left = inFlight.size(); left > 0; left--) {
             InFlightRequest entry = inFlight.removeFirst();
             Request request = entry.request();
             int group = entry.group;
-            // A read that waited for what is new is not asked again: that may have come in between.
+            // A blocking read for new entries is not retried, because it could miss entries added in between.
             boolean lostForGood = !request.spec().isReadOnly() || entry.begun
                     || key.lane() == Lane.BLOCKING && !(entry.waitsAnywhere && group >= 0);
             boolean unknown = entry.end <= sent && lostForGood;
@@ -545,7 +553,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         resumption.begin();
     }
 
-    /** Another node leads the group whose writes it numbers: that one knows what becomes of those under way. */
+    /** Closes a link with a session after a leader change. The new leader knows the outcome of the writes in flight. */
     void leave() {
         if (numbers.count()) {
             close("another node leads the group");
@@ -557,18 +565,20 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
     }
 
-    /** Whether another node is known to lead a group whose requests wait here: this one will not answer them. */
+    /**
+     * Returns whether a request in flight belongs to a group with another leader, so that this node will not answer it.
+     */
     boolean isLedElsewhere() {
         return inFlight.stream().anyMatch(entry -> entry.isLedElsewhere(leaders, key.address()));
     }
 
-    /** Whether the first request was the first at the last call, too, and its group has another leader. */
+    /** Returns whether the first request was already first at the previous call, and its group has another leader. */
     boolean waitsAtFormerLeader() {
         InFlightRequest first = inFlight.peekFirst();
         return first != null && first.isSeenAgain() && !first.begun && first.isLedElsewhere(leaders, key.address());
     }
 
-    /** Has the leaders of the groups looked for whose requests wait here. */
+    /** Triggers a leader lookup for the groups of the requests in flight. */
     void suspectLeaders() {
         int last = -1;
         for (InFlightRequest entry : inFlight) {
@@ -579,7 +589,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether it is connected and nobody uses it. */
+    /** True if the link is connected and unused. */
     boolean isFree() {
         return state == State.READY && inFlight.isEmpty();
     }
@@ -596,7 +606,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return key;
     }
 
-    /** Whether nobody has used it for so long that it may be given up. */
+    /** Returns whether the link has been unused for long enough to be closed. */
     boolean isIdle(long nowNanos) {
         return inFlight.isEmpty() && nowNanos - lastUsedNanos > TimeUnit.MILLISECONDS.toNanos(settings.idleMillis());
     }

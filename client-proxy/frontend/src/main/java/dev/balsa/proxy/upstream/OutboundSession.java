@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 final class OutboundSession {
     private static final long ASKED_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The group is told what has been heard when it keeps so much of it. */
+    /** Replies are acknowledged to the group once it has cached this many bytes of them. */
     private static final int HEARD_BYTES = 64 << 10;
     private static final int EACH_BYTES = 16;
-    /** Such short replies mostly repeat the one before, and then take no room. */
+    /** Replies this short usually repeat the previous one, and then take no space in the cache. */
     private static final int OK_BYTES = 5;
 
     private final String address;
@@ -41,18 +41,18 @@ final class OutboundSession {
         this.sessionRecovery = sessionRecovery;
     }
 
-    /** Whether the link is to ask for it. */
+    /** True if the link must open a session. */
     boolean areWanted() {
         return group != LinkKey.NO_GROUP;
     }
 
-    /** What a new connection asks. */
+    /** Returns the request that opens the session on a new connection. */
     List<byte[]> question() {
         session = ThreadLocalRandom.current().nextLong() >>> 1 | 1;
         return InternalCommand.GROUP.words(group, (single ? Verb.OPEN_SERIAL : Verb.OPEN).encode(session, protocol));
     }
 
-    /** The group has answered. */
+    /** Records whether the group has accepted the session. */
     void begin(boolean agrees) {
         refused = !agrees;
         refusedNanos = System.nanoTime();
@@ -62,17 +62,17 @@ final class OutboundSession {
         }
     }
 
-    /** Whether a member could not do it, and may by now. */
+    /** True if the session was refused because a member lacked support, and it is time to ask again. */
     boolean areToBeAskedForAgain() {
         return refused && System.nanoTime() - refusedNanos > ASKED_AGAIN_NANOS;
     }
 
-    /** Whether it has. */
+    /** True if the session is open. */
     boolean count() {
         return agreed;
     }
 
-    /** A reply of so many bytes has come. */
+    /** Counts a reply of the given size. */
     void answered(int bytes) {
         answered++;
         heardBytes += bytes > OK_BYTES ? bytes + EACH_BYTES : 1;
@@ -82,7 +82,7 @@ final class OutboundSession {
         }
     }
 
-    /** The connection is lost; gives what goes on with its writes. */
+    /** Ends the session when the connection is lost, and returns the recovery for its writes. */
     Recovery lost(String reason) {
         Recovery rest = sessionRecovery.of(group, agreed ? session : 0, answered, reason);
         if (agreed) {

@@ -6,7 +6,7 @@ import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 
-/** A group that is led elsewhere: follows its leader. Thread-safe. */
+/** The backend of a group that another process leads; it follows the current leader. Thread-safe. */
 final class RemoteBackend implements Backend {
     private final int group;
     private final Upstreams upstreams;

@@ -12,30 +12,30 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * The requests of a link as the node gets them: sent as its socket takes them, and kept until they are answered, so
- * that one can be given back. Owned by the link's loop.
+ * The encoded requests of a link. They are sent as fast as the socket accepts them and kept until they are answered, so
+ * that they can be returned for a retry. Owned by the link's event loop.
  */
 final class RequestQueue {
     private static final RespLimits OWN_REQUESTS =
             new RespLimits(Integer.MAX_VALUE - 64, Integer.MAX_VALUE, 64 << 10, Integer.MAX_VALUE - 64, 10, 16 << 10);
     private static final int FRAME_KEPT_BYTES = 64 << 10;
-    /** So much is handed to the socket at once: a long request leaves as the node reads it. */
+    /** The maximum size of one socket write, so that a long request is sent at the pace of the node. */
     static final int WRITE_BYTES = 512 << 10;
 
     private final ByteQueue bytes = new ByteQueue();
     private final RespDecoder decoder = new RespDecoder(OWN_REQUESTS);
     private final Args givenBack = new Args();
     private RespWriter frame = new RespWriter(256);
-    /** All that was ever added, and what of it was sent. */
+    /** The total numbers of bytes added and sent. */
     private long added;
     private long sent;
 
-    /** Bytes that are kept here. */
+    /** The number of bytes stored. */
     int size() {
         return bytes.size();
     }
 
-    /** Bytes that are to be sent. */
+    /** The number of bytes not sent yet. */
     long unsent() {
         return added - sent;
     }
@@ -45,17 +45,17 @@ final class RequestQueue {
     }
 
     /**
-     * Adds the request of an entry, with what the node must know of it.
+     * Adds an entry's request with its envelopes.
      *
-     * @param group whose it is, if the node is to be told; else -1
-     * @param alone whether nothing else is here until it is answered
+     * @param group the group ID to send with the request, or -1
+     * @param alone true if this is the only request until it is answered
      */
     void add(InFlightRequest entry, Request request, Args args, int group, boolean alone) {
         long origin = request.spec().isWrite() ? request.origin() : 0;
         int words = (origin != 0 ? 3 : 0) + (group >= 0 ? 3 : 0);
         int before = bytes.size();
         if (alone) {
-            // It may be so long that the heap has room for one of it, and not for a copy.
+            // The request may be so large that the heap has no space for a second copy.
             Args kept = RequestBytes.copy(args);
             entry.kept = kept;
             added += argumentBytes(kept);
@@ -79,7 +79,7 @@ final class RequestQueue {
         entry.end = added;
     }
 
-    /** Begins a request of so many words more, which are what the node must know of it. */
+    /** Writes the array header and the envelopes, which add {@code words} arguments. */
     private void begin(Args args, int words, long origin, int group) {
         frame.array((long) args.count() + words);
         if (origin != 0) {
@@ -106,9 +106,9 @@ final class RequestQueue {
     }
 
     /**
-     * What is to be sent next.
+     * Returns the next bytes to send.
      *
-     * @param last the entry that was added last
+     * @param last the most recently added entry
      */
     ByteBuf next(ByteBufAllocator allocator, InFlightRequest last) {
         Args kept = last.kept;
@@ -125,14 +125,14 @@ final class RequestQueue {
         return out;
     }
 
-    /** Nothing of what is here will be sent any more. Returns up to where it was: to compare with an entry's end. */
+    /** Cancels all unsent bytes. Returns the offset sent so far, for comparison with an entry's end. */
     long sendNoMore() {
         long until = sent;
         sent = added;
         return until;
     }
 
-    /** The oldest request was answered. */
+    /** Removes the oldest request after it was answered. */
     void remove(InFlightRequest entry) {
         bytes.consumed(entry.bytes);
         entry.bytes = 0;
@@ -152,7 +152,7 @@ final class RequestQueue {
             throw new IllegalStateException("a request of " + entry.bytes + " bytes was decoded as " + length);
         }
         Args args = entry.envelopeWords > 0 ? RequestBytes.tail(givenBack, entry.envelopeWords) : givenBack;
-        // The bytes stay where they are until something is added; the frontend copies what it keeps.
+        // The bytes stay in place until something is added; the frontend copies what it keeps.
         remove(entry);
         return args;
     }

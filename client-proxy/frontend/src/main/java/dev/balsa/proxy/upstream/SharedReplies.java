@@ -6,15 +6,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Replies that are good for everybody who asks the same for a little while. Thread-safe. */
+/** A short-lived cache of replies, shared by all callers of the same query. Thread-safe. */
 final class SharedReplies {
-    /** Who asks for very many different things gets each anew: they would take memory for nobody else. */
+    /** Queries beyond this number bypass the cache, because they would use memory without being shared. */
     private static final int KEPT_MAX = 16;
 
     private final Executor later;
     private final Map<String, CompletableFuture<byte[]>> kept = new ConcurrentHashMap<>();
 
-    /** @param later runs a task when what was asked now is too old */
+    /** @param later runs a task when a cached reply expires */
     SharedReplies(Executor later) {
         this.later = later;
     }

@@ -7,17 +7,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes are reached. Immutable.
+ * The settings of links to nodes. Immutable.
  *
- * @param secret of the cluster, from which follows what a link logs in with; empty: the cluster has none
- * @param tls null: in the clear
- * @param inFlightMaxBytes most bytes of unanswered requests per link; more are refused as busy
- * @param connectTimeoutMillis until a connection attempt and its greeting count as failed
- * @param pingMillis how often a node that owes replies is asked whether it lives
- * @param pingTimeoutMillis how long it may take to answer; then its links are closed if another node leads, and five
- *     times that later in any case
- * @param idleMillis a link that was not used for so long is closed
- * @param backoffMaxMillis longest pause between two connection attempts
+ * @param secret the cluster secret, from which a link's proof is derived; empty if the cluster has none
+ * @param tls null for plaintext
+ * @param inFlightMaxBytes the maximum size of the unanswered requests per link; more are refused as busy
+ * @param connectTimeoutMillis the timeout for connecting and the handshake
+ * @param pingMillis the interval of PINGs to a node with outstanding replies
+ * @param pingTimeoutMillis the PING timeout, after which the node's links are closed if another node leads; after five
+ *     times as long they are closed in any case
+ * @param idleMillis the idle time after which a link is closed
+ * @param backoffMaxMillis the maximum delay between connection attempts
  */
 public record UpstreamSettings(
         Supplier<String> secret,
@@ -28,17 +28,17 @@ public record UpstreamSettings(
         int pingTimeoutMillis,
         int idleMillis,
         int backoffMaxMillis) {
-    /** What suits a cluster in one place. */
+    /** Defaults for a cluster at a single site. */
     public static final UpstreamSettings DEFAULT =
             new UpstreamSettings(() -> "", null, 64 << 20, 1_000, 250, 1_000, 60_000, 500);
 
-    /** Without the secret: records end up in logs. */
+    /** Omits the secret, because records may be logged. */
     @Override
     public String toString() {
         return "UpstreamSettings[secret=" + (secret.get().isEmpty() ? "none" : "***") + ", tls=" + (tls != null) + "]";
     }
 
-    /** What a link gives in the place of a password. */
+    /** The proof that a link sends as its password. */
     String proof() {
         return new String(LinkSecret.proof(secret.get()), StandardCharsets.US_ASCII);
     }
@@ -47,7 +47,7 @@ public record UpstreamSettings(
         return withSecret(() -> ofCluster);
     }
 
-    /** @param ofCluster asked for each new link */
+    /** @param ofCluster called for each new link */
     public UpstreamSettings withSecret(Supplier<String> ofCluster) {
         return new UpstreamSettings(ofCluster, tls, inFlightMaxBytes, connectTimeoutMillis, pingMillis,
                 pingTimeoutMillis, idleMillis, backoffMaxMillis);

@@ -24,7 +24,7 @@ public final class Upstreams implements AutoCloseable {
         this.leaders = leaders;
     }
 
-    /** Follows how long writes wait to hear what became of them when their leader is lost; 0: they do not. */
+    /** Follows the timeout for recovering the outcome of writes after their leader is lost; 0 disables recovery. */
     public void follow(Settings of) {
         of.onChange("write-recovery-timeout-millis", value -> {
             resumeMillis = Long.parseLong(value);
@@ -36,48 +36,48 @@ public final class Upstreams implements AutoCloseable {
         return resumeMillis;
     }
 
-    /** So many more links number writes of a group, or ask what became of them. Any loop. */
+    /** Adjusts the number of a group's sessions that are open or being recovered. May be called on any event loop. */
     void held(int group, int more) {
         held.merge(group, more, (a, b) -> a + b == 0 ? null : a + b);
     }
 
-    /** Whether links have, or may have, writes of the group under way: who leads it here lets them end first. */
+    /** Returns whether links may have writes of the group in flight. A local leader waits for them to finish first. */
     public boolean holds(int group) {
         return !held.isEmpty() && held.containsKey(group);
     }
 
-    /** The group is led in this process by now: no link has writes for it. From any loop. */
+    /** Closes all sessions of a group that this process has started to lead. May be called on any event loop. */
     void leave(int group) {
         loops.forEach((loop, links) -> loop.execute(() -> links.leave(group, "")));
     }
 
-    /** Reaches a group's leader, whoever that is at the time. */
+    /** Returns a backend that forwards to the group's current leader. */
     public Backend group(int group) {
         return new RemoteBackend(group, this, leaders);
     }
 
     /**
-     * Asks a node a question of this process's own, from any thread. A node that lives answers it soon.
+     * Sends one of this process's own queries to a node, from any thread. A live node answers it promptly.
      *
      * @param address cluster address {@code host:port}
-     * @return the reply's bytes in RESP2, an error reply too; fails if there is none
+     * @return the reply in RESP2, which may be an error reply; fails if there is no reply
      */
     public CompletableFuture<byte[]> ask(EventLoop loop, String address, Args args) {
         return ask(loop, address, args, 2, Lane.CONTROL);
     }
 
-    /** As {@link #ask(EventLoop, String, Args)}, for what may take long, and in the given RESP version. */
+    /** Like {@link #ask(EventLoop, String, Args)}, for commands that may be slow, in the given RESP version. */
     public CompletableFuture<byte[]> command(EventLoop loop, String address, Args args, int protocol) {
         return ask(loop, address, args, protocol, Lane.ADMIN);
     }
 
-    /** Asks a node for what may wait there, on a link of its own; on the request's loop. */
+    /** Sends a command that may block, on a dedicated link. Must be called on the request's event loop. */
     public void wait(String address, Request request, Args args) {
         request.waits();
         of(request.loop()).blocking().submit(address, request, args, -1, false);
     }
 
-    /** What {@link #wait(String, Request, Args)} was asked for is to wait no longer. */
+    /** Unblocks a request sent with {@link #wait(String, Request, Args)}. */
     public void unblock(Request request) {
         of(request.loop()).blocking().unblock(request);
     }
@@ -104,7 +104,7 @@ public final class Upstreams implements AutoCloseable {
         return links != null ? links : loops.computeIfAbsent(loop, l -> new LoopLinks(l, settings, leaders, this));
     }
 
-    /** Closes all links; what is in flight is answered. */
+    /** Closes all links and completes the requests in flight. */
     @Override
     public void close() {
         loops.forEach((loop, links) -> {

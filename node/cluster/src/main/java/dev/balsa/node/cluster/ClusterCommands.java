@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as Redis Cluster's clients want to see it: the leader of a group is the master of its slots, and every
- * address is a cluster port. A node that leads several groups is a master with several ranges; one that leads none is a
- * replica, see {@link Roles}. Immutable; figures are those of the moment.
+ * The cluster as Redis Cluster clients expect it: the leader of a group is the master of its slots, and every address
+ * is a cluster port. A node that leads several groups is a master with several ranges; one that leads none is a
+ * replica, see {@link Roles}. Immutable; each call reports the current state.
  */
 public final class ClusterCommands {
     private final TopologyView view;
@@ -18,14 +18,13 @@ public final class ClusterCommands {
         this.view = view;
     }
 
-    /** What it is about. */
     public TopologyView view() {
         return view;
     }
 
     /**
-     * CLUSTER SLOTS: for each range first, last, master, replicas; each node is address, port, id, and what else is
-     * known of it (nothing).
+     * CLUSTER SLOTS: the first slot, last slot, master and replicas of each range. A node is its address, port, ID and
+     * an empty metadata map.
      */
     public void slots(RespWriter reply) {
         Roles roles = roles();
@@ -91,7 +90,7 @@ public final class ClusterCommands {
             text.append(line(roles, node)).append('\n');
         }
         for (ClusterMap.Node leaving : view.leaders().gone()) {
-            // Clients expect each node that they ask to name itself, and a master for every slot.
+            // Clients expect every node to list itself, and a master for every slot.
             if (leaving.id().equals(view.nodeId()) || view.leaders().leadsAny(leaving.id())) {
                 text.append(line(roles, leaving)).append('\n');
             }
@@ -106,7 +105,7 @@ public final class ClusterCommands {
         long epoch = 0;
         StringBuilder slots = new StringBuilder();
         for (ClusterMap.Group group : view.map().groups()) {
-            // Lettuce fails at slots that nobody has, and takes the word of any one node for it.
+            // Lettuce fails on unassigned slots, even if only one node reports them as such.
             if (!node.equals(roles.master(group.id()))) {
                 continue;
             }
@@ -150,7 +149,7 @@ public final class ClusterCommands {
                 + "total_cluster_links_buffer_limit_exceeded:0\r\n");
     }
 
-    /** CLUSTER REPLICAS id: the lines of the nodes that follow it. */
+    /** CLUSTER REPLICAS id: the lines of that master's replicas. */
     public void replicas(RespWriter reply, String id) {
         ClusterMap.Node node = find(id);
         if (node == null) {
@@ -167,7 +166,7 @@ public final class ClusterCommands {
         replicas.forEach(replica -> reply.bulk(line(roles, replica)));
     }
 
-    /** CLUSTER COUNT-FAILURE-REPORTS id: nobody reports failures, elections find them. */
+    /** CLUSTER COUNT-FAILURE-REPORTS id: always 0, because failures are detected by elections, not by reports. */
     public void countFailureReports(RespWriter reply, String id) {
         if (find(id) == null) {
             reply.error("ERR Unknown node " + id);
@@ -176,7 +175,7 @@ public final class ClusterCommands {
         }
     }
 
-    /** The groups that this node's master leads and this one is a member of; none if it is a master itself. */
+    /** The groups that this node's master leads and this node is a member of; empty if this node is a master. */
     public List<Integer> followed() {
         Roles roles = roles();
         ClusterMap.Node self = find(view.nodeId());

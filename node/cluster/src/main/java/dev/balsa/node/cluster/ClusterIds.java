@@ -6,13 +6,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Ids of 40 hex digits that follow from others. Stateless. */
+/** Derived IDs of 40 hex digits. Stateless. */
 public final class ClusterIds {
     private ClusterIds() {}
 
     /**
-     * What all members of a cluster, and no other cluster, show as their replication id: they all keep the same data,
-     * so they are one shard, too.
+     * The replication ID that all members of a cluster, and no other cluster, report. They all keep the same data, so
+     * they also form one shard.
      */
     public static String replicationId(ClusterMap map) {
         StringBuilder text = new StringBuilder();
@@ -20,13 +20,13 @@ public final class ClusterIds {
         return sha1(text.toString());
     }
 
-    /** SHA-1 of some text in 40 hex digits: an id, not a proof. */
+    /** Returns the SHA-1 of a text as 40 hex digits. It is an identifier, not a security measure. */
     public static String sha1(String text) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-1", e);
+            throw new IllegalStateException("the JDK does not provide SHA-1", e);
         }
     }
 }

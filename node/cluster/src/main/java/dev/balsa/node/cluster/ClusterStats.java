@@ -4,11 +4,11 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 
 /**
- * How the cluster stands, as far as this node knows. Immutable.
+ * The state of the cluster as known to this node. Immutable.
  *
- * @param slots that belong to a group
- * @param servedSlots those whose group has a leader
- * @param leaders nodes that lead a group
+ * @param slots the number of slots assigned to a group
+ * @param servedSlots the number of slots whose group has a leader
+ * @param leaders the number of nodes that lead a group
  */
 public record ClusterStats(int slots, int servedSlots, int nodes, int leaders) {
     public static ClusterStats of(TopologyView view) {

@@ -14,20 +14,20 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's map, and which node leads which group, as far as this process knows. Fed by the groups' replicas here.
- * Thread-safe: one atomic cell a group; reads take no lock.
+ * The cluster map and the leader of each group, as known to this process. Updated by the local replicas. Thread-safe:
+ * one atomic cell per group; reads take no lock.
  */
 public final class LeaderTable {
-    /** Told of every change, on the thread that reported it. */
+    /** Listener for leader changes, called on the thread that reported the change. */
     public interface Listener {
-        /** @param node null: nobody is known to lead it */
+        /** @param node null if no leader is known */
         void changed(int group, ClusterMap.@Nullable Node node, long term);
     }
 
     /**
-     * @param address Raft address of the leader, null = nobody
-     * @param leader the node there, null also if the map has none
-     * @param leaders how often a leader was heard of that was news
+     * @param address the leader's Raft address, or null if there is no leader
+     * @param leader the node at that address; also null if the map has no such node
+     * @param leaders the number of leader changes observed
      */
     private record Entry(long term, @Nullable String address, ClusterMap.@Nullable Node leader, long leaders) {
         boolean isOf(long otherTerm, @Nullable String other) {
@@ -40,11 +40,11 @@ public final class LeaderTable {
     private volatile ClusterMap map;
     private volatile Map<String, ClusterMap.Node> byRaftAddress;
     private final SlotOwners owners;
-    /** Of the ids of groups that there was news of. */
+    /** The highest group ID that has been reported. */
     private volatile int highest;
-    /** By the ids of the groups. */
+    /** Indexed by group ID. */
     private final AtomicReferenceArray<@Nullable Entry> entries = new AtomicReferenceArray<>(Slots.COUNT);
-    /** Nodes that an earlier map had, by their ids. */
+    /** Nodes of earlier maps, by ID. */
     private final Map<String, ClusterMap.Node> gone = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -60,33 +60,33 @@ public final class LeaderTable {
         return nodes;
     }
 
-    /** Which group has which slots: some may have moved since the map was written. */
+    /** The slot ownership, including migrations since the map was written. */
     public SlotOwners owners() {
         return owners;
     }
 
-    /** The newest map: nodes come and go, and slots move. */
+    /** The newest map. It changes when nodes join or leave and when slots migrate. */
     public ClusterMap map() {
         return map;
     }
 
-    /** Whether a node was in the map, and is no longer. */
+    /** Returns whether a node has been removed from the map. */
     public boolean isGone(String nodeId) {
         return map.node(nodeId) == null && gone.containsKey(nodeId);
     }
 
-    /** A node's line in the map, or the one that it had; null if it never was in it. */
+    /** Returns a node's current or last map entry, or null if it was never in the map. */
     public ClusterMap.@Nullable Node lastKnown(String nodeId) {
         ClusterMap.Node member = map.node(nodeId);
         return member != null ? member : gone.get(nodeId);
     }
 
-    /** The lines of the nodes that are gone. */
+    /** The last map entries of the removed nodes. */
     List<ClusterMap.Node> gone() {
         return gone.values().stream().filter(node -> isGone(node.id())).toList();
     }
 
-    /** Goes by another map from now on, if it is newer. */
+    /** Adopts a map if it is newer than the current one. */
     public void take(ClusterMap newer) {
         synchronized (this) {
             if (newer.epoch() <= map.epoch()) {
@@ -99,16 +99,16 @@ public final class LeaderTable {
             owners.take(newer);
         }
         for (ClusterMap.Group group : newer.groups()) {
-            // A leader that was heard of before it was in the map.
+            // Resolve a leader that was reported before it was in the map.
             Entry entry = entry(group.id());
             onLeader(group.id(), entry.term(), entry.address());
         }
     }
 
     /**
-     * A replica here has heard who leads.
+     * Called when a local replica learns of a leader.
      *
-     * @param raftAddress {@code host:port}; null: nobody in this term yet
+     * @param raftAddress {@code host:port}, or null if the term has no leader yet
      */
     public void onLeader(int group, long term, @Nullable String raftAddress) {
         ClusterMap.Node node;
@@ -126,24 +126,24 @@ public final class LeaderTable {
         listeners.forEach(listener -> listener.changed(group, node, term));
     }
 
-    /** One that was taken out of the map leads until it has handed over. */
+    /** A node that was removed from the map remains the leader until it has transferred leadership. */
     private ClusterMap.@Nullable Node leaderAt(@Nullable String raftAddress) {
         ClusterMap.Node member = nodeAt(raftAddress);
         return member != null ? member
                 : gone.values().stream().filter(node -> node.raftAddress().equals(raftAddress)).findAny().orElse(null);
     }
 
-    /** The node that leads a group, null if nobody is known to. */
+    /** The leader of a group, or null if none is known. */
     public ClusterMap.@Nullable Node leader(int group) {
         return entry(group).leader();
     }
 
-    /** How often a group has had a new leader, or the same one in a new term, since the process began. */
+    /** The number of times since startup that a group has had a new leader, or the same one in a new term. */
     public long leaderChanges(int group) {
         return entry(group).leaders();
     }
 
-    /** The term that the last news of a group was from, 0 = none yet. */
+    /** The latest known term of a group, or 0 if none is known. */
     public long term(int group) {
         return entry(group).term();
     }
@@ -158,12 +158,12 @@ public final class LeaderTable {
         return raftAddress == null ? null : byRaftAddress.get(raftAddress);
     }
 
-    /** Whether this node leads any group. */
+    /** Returns whether the node leads any group. */
     public boolean leadsAny(String nodeId) {
         return ledBy(nodeId) > 0;
     }
 
-    /** How many groups a node leads. */
+    /** The number of groups that a node leads. */
     public int ledBy(String nodeId) {
         int led = 0;
         for (ClusterMap.Group group : map.groups()) {
@@ -175,7 +175,7 @@ public final class LeaderTable {
         return led;
     }
 
-    /** The groups that a node leads, with their terms; those, too, that are being bootstrapped. */
+    /** The groups that a node leads, with their terms, including groups that are being bootstrapped. */
     public SortedMap<Integer, Long> termsOf(String nodeId) {
         SortedMap<Integer, Long> terms = new TreeMap<>();
         for (int group = 0; group <= highest; group++) {

@@ -6,18 +6,18 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.SortedMap;
 
 /**
- * BALSA LEADS stamp: what a node tells another of groups that the other has no replica of: which of them it leads, in
- * the words of BALSA STATUS, and where slots have gone, unless both know the same. Stateless.
+ * BALSA LEADS stamp: informs a node about groups of which it has no replica. The reply lists the groups that the sender
+ * leads, in the format of BALSA STATUS, and the migrated slots unless both nodes have the same stamp. Stateless.
  */
 public final class LeaderUpdates {
     private LeaderUpdates() {}
 
-    /** For one who knows so much. */
+    /** Builds the request with the caller's stamp, so that unchanged data is omitted. */
     public static Args question(LeaderTable known) {
         return InternalCommand.LEADERS.args(known.owners().stamp());
     }
 
-    /** What the node with that id replies. */
+    /** Writes the reply of the node {@code self}. */
     public static void answer(Args question, LeaderTable known, String self, RespWriter reply) {
         SortedMap<Integer, Long> terms = known.termsOf(self);
         reply.map(2);

@@ -5,7 +5,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.UserError;
 import java.util.Map;
 
-/** A change of the cluster's nodes that an operator can request. The Raft membership follows the map by itself. */
+/** A change of the cluster's nodes that an operator can request. The Raft membership follows the map automatically. */
 public sealed interface MapChange {
     /**
      * Returns the changed map, which equals the given one if the change is in force already.
@@ -19,8 +19,8 @@ public sealed interface MapChange {
         public ClusterMap applyTo(ClusterMap map) {
             for (ClusterMap.Node node : map.nodes()) {
                 if (node.raftAddress().equals(self.raftAddress()) && !node.id().equals(self.id())) {
-                    throw new UserError("the cluster has a member at " + node.raftAddress()
-                            + " already. If its data are lost, remove it first: balsa cluster remove "
+                    throw new UserError("the cluster already has a member at " + node.raftAddress()
+                            + ". If its data is lost, remove it first: balsa cluster remove "
                             + node.clusterAddress());
                 }
             }

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Which nodes have a replica of which group, where not all have every one: as many each as the others, in as many zones
- * as there are, and with as few changes as that needs. The first group is everywhere, for it keeps what all must know.
- * A function of what it is given; used by one thread.
+ * Computes the replica placement when not every node has every group. Replicas are spread evenly over the nodes and
+ * over as many zones as possible, with the fewest changes. The metadata group is on every node, because all nodes need
+ * its state. The result depends only on the arguments; an instance is used by one thread.
  */
 public final class Placement {
     private final TreeMap<String, String> zones;
@@ -31,9 +31,9 @@ public final class Placement {
     }
 
     /**
-     * The groups as they are to be; those of the map if they are so.
+     * Returns the groups with their desired members, which equal those of the map if no change is needed.
      *
-     * @param zones of the nodes that may have replicas, by their ids: what fails together is in one
+     * @param zones the zone (failure domain) of each node that may hold replicas, by node ID
      */
     public static List<ClusterMap.Group> of(ClusterMap map, PlacementPolicy.Spread desired, Map<String, String> zones) {
         List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
@@ -44,7 +44,7 @@ public final class Placement {
                 .place(map.groups(), all, Math.min(desired.replicas(), zones.size()));
     }
 
-    /** Who is to found each of so many more groups. */
+    /** Returns the initial members for each of {@code count} new groups. */
     public static List<List<String>> initialMembers(ClusterMap map, int count, PlacementPolicy.Spread desired,
             Map<String, String> zones) {
         List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
@@ -54,12 +54,12 @@ public final class Placement {
                 .skip(map.groups().size()).map(ClusterMap.Group::members).toList();
     }
 
-    /** Each node's zone; where nothing is known its host is one. */
+    /** Returns each node's zone. A node without a known zone uses its host as the zone. */
     public static Map<String, String> zones(ClusterMap map, Map<String, String> told) {
         return zones(map, told, _ -> true);
     }
 
-    /** The same, of the nodes that may have replicas. */
+    /** Returns the zones of only those nodes that may hold replicas. */
     public static Map<String, String> zones(ClusterMap map, Map<String, String> told, Predicate<String> may) {
         Map<String, String> zones = new TreeMap<>();
         for (ClusterMap.Node node : map.nodes()) {
@@ -72,7 +72,7 @@ public final class Placement {
     }
 
     private static ClusterMap.Group with(ClusterMap.Group group, List<String> members) {
-        // Another order is no other group.
+        // The order of the members is irrelevant.
         return new HashSet<>(group.members()).equals(new HashSet<>(members)) ? group
                 : new ClusterMap.Group(group.id(), group.slots(), members);
     }
@@ -100,7 +100,7 @@ public final class Placement {
         }
         rows.forEach(this::widen);
         while (rows.stream().anyMatch(this::level)) {
-            // One replica has gone to a node that had fewer.
+            // Each iteration moves one replica to a node that has fewer.
         }
         List<ClusterMap.Group> placed = new ArrayList<>();
         for (ClusterMap.Group group : groups) {
@@ -135,7 +135,7 @@ public final class Placement {
         return zones(after);
     }
 
-    /** Whom the row misses least: its zone is there without it, and it has most to do. */
+    /** Picks the member to remove: preferably one whose zone stays covered, then the one with the most replicas. */
     private String leaving(List<String> row) {
         return row.stream().filter(node -> !node.equals(whole))
                 .max(Comparator.comparingInt((String node) -> zonesAfter(row, node, ""))
@@ -150,7 +150,7 @@ public final class Placement {
                 .orElseThrow();
     }
 
-    /** Brings a group into more zones, if there are some that it is not in. */
+    /** Spreads a group over more zones, if there are zones that it does not cover. */
     private void widen(List<String> row) {
         while (zones(row) < Math.min(row.size(), allZones)) {
             String coming = coming(row);
@@ -165,7 +165,9 @@ public final class Placement {
         }
     }
 
-    /** Moves a replica from a node to one that has fewer by two at least; false: there is none, or it costs a zone. */
+    /**
+     * Moves a replica to a node with at least two fewer. Returns false if there is none or the move would lose a zone.
+     */
     private boolean level(List<String> row) {
         for (String leaving : List.copyOf(row)) {
             for (String coming : zones.keySet()) {
@@ -181,10 +183,10 @@ public final class Placement {
     }
 
     /**
-     * The first node that has no room for what it would get; empty: there is none.
+     * Returns the first node that lacks the memory for its new replicas, or an empty string.
      *
-     * @param bytes that each group takes
-     * @param room bytes that each node has left; one that does not stand here has none
+     * @param bytes the size of each group
+     * @param room the free bytes of each node; a node that is not listed has none
      */
     public static String full(List<ClusterMap.Group> before, List<ClusterMap.Group> after, Map<Integer, Long> bytes,
             Map<String, Long> room) {
@@ -199,9 +201,9 @@ public final class Placement {
                 .map(Map.Entry::getKey).findFirst().orElse("");
     }
 
-    // -- nodes that come and go -------------------------------------------------------------------------------------
+    // -- membership changes -----------------------------------------------------------------------------------------
 
-    /** The map with one node more: a member of all groups, or of those that the balance will give it. */
+    /** Returns the map with a new node, which joins all groups or only those that rebalancing assigns to it later. */
     public static ClusterMap joined(ClusterMap map, ClusterMap.Node node, PlacementPolicy.Spread desired) {
         ClusterMap all = map.with(node);
         if (desired.isAll() || map.node(node.id()) != null) {
@@ -211,14 +213,14 @@ public final class Placement {
                 .map(group -> group.id() == 0 ? group : map.groups().get(all.groups().indexOf(group))).toList());
     }
 
-    /** The map without a node; others have replicas of its groups. */
+    /** Returns the map without a node, whose replicas are reassigned to other nodes. */
     public static ClusterMap left(ClusterMap map, String node, PlacementPolicy.Spread desired, Map<String,
             String> told) {
         ClusterMap left = map.without(node);
         return new ClusterMap(map.epoch(), left.nodes(), of(left, desired, zones(left, told, _ -> true)));
     }
 
-    /** The map where a node has the place of another. */
+    /** Returns the map in which one node has replaced another. */
     public static ClusterMap replaced(ClusterMap map, String leaving, String coming) {
         List<ClusterMap.Group> rows = new ArrayList<>();
         for (ClusterMap.Group group : map.groups()) {
@@ -231,22 +233,23 @@ public final class Placement {
         return new ClusterMap(map.epoch(), map.without(leaving).nodes(), rows);
     }
 
-    // -- who has everything -----------------------------------------------------------------------------------------
+    // -- full replicas ----------------------------------------------------------------------------------------------
 
-    /** Why a node cannot give a copy of all keys, with the way out; empty: it has every group. */
+    /** Returns why a node cannot supply a copy of all keys, with the remedy; empty if it has every group. */
     public static String missing(ClusterMap map, String node) {
         long has = map.groups().stream().filter(group -> group.members().contains(node)).count();
         if (has == map.groups().size()) {
             return "";
         }
         String elsewhere = map.nodes().stream().filter(each -> hasAll(map, each.id())).findFirst()
-                .map(each -> "Ask " + each.host() + ":" + (each.port() == 0 ? each.clusterPort() : each.port())
-                        + ", which has all")
-                .orElse("Have a node keep all: balsa cluster replicas N --full-replica NODE");
-        return "this node has " + has + " of " + map.groups().size() + " groups, and so not all keys. " + elsewhere;
+                .map(each -> "Use " + each.host() + ":" + (each.port() == 0 ? each.clusterPort() : each.port())
+                        + ", which has all groups")
+                .orElse("Make one node a full replica: balsa cluster replicas N --full-replica NODE");
+        return "this node has only " + has + " of " + map.groups().size() + " groups and therefore not all keys. "
+                + elsewhere;
     }
 
-    /** Whether a node has a replica of each group. */
+    /** Returns whether a node has a replica of every group. */
     public static boolean hasAll(ClusterMap map, String node) {
         return map.groups().stream().allMatch(group -> group.members().contains(node));
     }

@@ -9,15 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which member of a group is to lead it when nothing speaks against it: the machines take the groups in turn, in the
- * order of their members' ids and of the map. So leaders are spread evenly, and every node computes the same from the
- * same members, in whatever order its configuration names them.
+ * Chooses the preferred leader of a group. Groups are assigned to hosts round-robin, in map order, with members sorted
+ * by ID. Leaders are thus spread evenly, and every node computes the same result from the same members, regardless of
+ * their order in its configuration.
  *
- * <p>Nodes with one host share its processors, and spreading would only cost more of them: three leaders in one process
- * write together, and send to each follower together. So one node of a machine leads for all.
+ * <p>Nodes on one host share its processors, and spreading leaders among them would only use more CPU: leaders in one
+ * process batch their writes and their messages to each follower. One node per host therefore leads for all of them.
  *
- * <p>Operators' preferences come first, then the load balancer's choice, which changes nothing for other groups.
- * Stateless.
+ * <p>Operators' preferences come first, then the load balancer's choice, which does not affect other groups. Stateless.
  */
 public final class PreferredLeaders {
     private PreferredLeaders() {}
@@ -39,7 +38,7 @@ public final class PreferredLeaders {
         return counts ? chosen : leader;
     }
 
-    /** @param led how many of the groups before each machine leads */
+    /** @param led for each host, the number of earlier groups that it leads */
     private static String of(ClusterMap map, ClusterMap.Group group, PlacementPolicy policy, Map<String, Integer> led) {
         List<String> members =
                 group.members().stream().filter(member -> !policy.drained().contains(member)).sorted().toList();

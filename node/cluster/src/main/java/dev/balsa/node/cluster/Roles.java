@@ -8,10 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is master and who replica, as Redis Cluster has it: a node is one of both, and a replica has one master. Clients
- * go by that. They take a node that stands anywhere as a replica for one everywhere, and then leave its keys out of
- * what they ask all masters, DBSIZE or FLUSHALL say. So only nodes that lead nothing are replicas, spread over the
- * leaders. Immutable: of the leaders of one moment.
+ * Assigns Redis Cluster's roles, which clients rely on: a node is either a master or a replica, and a replica has one
+ * master. Clients treat a node that is listed as a replica anywhere as a replica everywhere, and then omit its keys
+ * from commands for all masters, such as DBSIZE or FLUSHALL. Only nodes that lead no group are therefore replicas,
+ * spread over the leaders. An immutable snapshot of the leaders.
  */
 final class Roles {
     private final Map<Integer, ClusterMap.Node> leaders = new HashMap<>();
@@ -47,12 +47,12 @@ final class Roles {
         return null;
     }
 
-    /** Who leads a group; null: nobody is known to. */
+    /** The leader of a group, or null if none is known. */
     ClusterMap.@Nullable Node leader(int group) {
         return leaders.get(group);
     }
 
-    /** Its leader, or the member who stands in for one. */
+    /** The leader of a group, or the member that is reported in its place. */
     ClusterMap.@Nullable Node master(int group) {
         return firsts.get(group);
     }
@@ -73,8 +73,8 @@ final class Roles {
     }
 
     /**
-     * The master of a group's slots and its replicas. Without a known leader the first member stands in, whom clients
-     * ask and who tells them to wait.
+     * The master of a group's slots and its replicas. If no leader is known, the first member is reported instead;
+     * clients contact it and are made to wait.
      */
     List<ClusterMap.Node> of(ClusterMap.Group group) {
         ClusterMap.Node first = firsts.get(group.id());

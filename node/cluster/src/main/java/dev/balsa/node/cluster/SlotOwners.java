@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.StringJoiner;
 
 /**
- * Which group has which slots. The map says what clients are told, and follows when slots have arrived; the replicas
- * here know it earlier, from the groups' own logs, and so do other nodes. Of two stories about a slot the one with the
- * higher turn is newer. Thread-safe: read without a lock.
+ * The slot ownership. The map defines what clients see and is updated after slots have arrived. The local replicas know
+ * earlier, from the groups' own logs, and so do other nodes. When two ownership claims conflict, the higher slot epoch
+ * ({@code turn}) wins. Thread-safe: reads take no lock.
  */
 public final class SlotOwners {
     private static final long STAMP_FACTOR = 0x9E3779B97F4A7C15L;
@@ -38,24 +38,24 @@ public final class SlotOwners {
         return ids;
     }
 
-    /** Another map counts. */
+    /** Adopts a newer map. */
     synchronized void take(ClusterMap newer) {
         published = new SlotMap(newer);
         there = ids(newer);
         refresh();
     }
 
-    /** As clients are told. */
+    /** The ownership that is published to clients. */
     public SlotMap published() {
         return published;
     }
 
-    /** As it is, as far as is known here. */
+    /** The actual ownership, as far as this node knows. */
     public SlotMap actual() {
         return actual;
     }
 
-    /** A map with each slot where it is, as far as the map has that group. */
+    /** Returns a map with each slot assigned to its actual owner, provided that the map contains that group. */
     public ClusterMap inPlace(ClusterMap map) {
         SlotMap now = actual;
         Map<Integer, BitSet> held = new HashMap<>();
@@ -69,7 +69,7 @@ public final class SlotOwners {
                 .toList());
     }
 
-    /** A replica of the group says which slots that has. */
+    /** Records the slots that a local replica reports for its group. */
     public synchronized void arrived(int group, SlotStates now) {
         BitSet held = now.held();
         boolean news = false;
@@ -81,18 +81,18 @@ public final class SlotOwners {
         }
     }
 
-    /** The group has these slots now. */
+    /** Records that the slots have migrated to the group. */
     public synchronized void moved(BitSet slots, int group, int turn) {
         slots.stream().forEach(slot -> note(slot, group, turn));
         refresh();
     }
 
-    /** The same at two nodes that know the same of slots that have moved; 0: none have. */
+    /** A hash of the slot epochs, equal on nodes that know of the same migrations; 0 if no slot has migrated. */
     public long stamp() {
         return stamp;
     }
 
-    /** The slots that have moved, for {@link #learn}: first, last, group and turn of each run. */
+    /** Encodes the migrated slots for {@link #learn}: the first slot, last slot, group and epoch of each run. */
     public synchronized String text() {
         StringJoiner runs = new StringJoiner(" ");
         int first = 0;
@@ -107,7 +107,7 @@ public final class SlotOwners {
         return runs.toString();
     }
 
-    /** Takes what is news of another node's {@link #text}. */
+    /** Merges the newer entries of another node's {@link #text}. */
     public synchronized void learn(String text) {
         boolean news = false;
         for (String run : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
@@ -132,7 +132,7 @@ public final class SlotOwners {
 
     private void refresh() {
         SlotMap map = published;
-        // Of a group that has ended the map has the newer story, and one that is not in it yet cannot be asked.
+        // The map is newer for a group that has been removed, and a group that is not in the map yet is unreachable.
         actual = new SlotMap(slot -> turns[slot] != 0 && there.get(groups[slot]) ? groups[slot] : map.groupOf(slot));
         long sum = 0;
         for (int turn : turns) {

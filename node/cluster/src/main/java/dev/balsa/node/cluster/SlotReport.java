@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a group says of its slots, to {@code BALSA SLOTS SHOW}.
+ * A group's reply to {@code BALSA SLOTS SHOW}.
  *
- * @param coming those that are on their way to it
- * @param leaving those that wait for the end of a step
- * @param orders those that are still to go elsewhere, by the group that gets them
- * @param ended whether it has none, and never will have any
+ * @param coming the slots that are migrating to the group
+ * @param leaving the slots that wait for the end of a migration batch
+ * @param requests the slots that are still to be migrated away, by target group
+ * @param ended true if the group has no slots and will never accept any
  */
 public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer, BitSet> requests, boolean ended) {
-    /** @param group as the map has it, which is right if none of its slots has ever moved */
+    /** @param group the group's map entry, which is accurate if none of its slots has ever migrated */
     public static SlotReport of(ClusterMap.Group group, RespReply reply) throws IOException {
         if (!(reply instanceof RespReply.Array(List<RespReply> items)) || items.size() < 4) {
-            throw new IOException("an answer that was not expected");
+            throw new IOException("unexpected reply to BALSA SLOTS SHOW from group " + group.id() + ": " + reply);
         }
         List<String> words = items.stream()
                 .map(item -> item instanceof RespReply.Bulk bulk ? bulk.text() : "").toList();
@@ -33,12 +33,12 @@ public record SlotReport(BitSet held, BitSet coming, BitSet leaving, Map<Integer
                 Slots.parse(words.get(2)), Slots.parse(words.get(3)), requests, words.getLast().equals("ended"));
     }
 
-    /** Whether slots are on their way, or ordered elsewhere. */
+    /** True if a migration is in progress or requested. */
     public boolean isMigrating() {
         return !coming.isEmpty() || !leaving.isEmpty() || !requests.isEmpty();
     }
 
-    /** How many are still to go to another group. */
+    /** The number of slots that are still to be migrated to other groups. */
     public int requested() {
         return requests.values().stream().mapToInt(BitSet::cardinality).sum();
     }

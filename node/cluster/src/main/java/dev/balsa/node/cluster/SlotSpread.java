@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 
-/** Which slots have to move so that the groups that stay have as many each, and the others none. Functions. */
+/** Computes the slot migrations that give the remaining groups equal shares and the others none. Pure functions. */
 public final class SlotSpread {
     private SlotSpread() {}
 
-    /** Some slots of one group for another. */
+    /** A migration of slots from one group to another. */
     public record Move(int source, int target, BitSet slots) {}
 
-    /** A group, how many slots it has, and how many it is to have. */
+    /** A group with its current and desired number of slots. */
     private static final class Share {
         private final int group;
         private final BitSet held;
@@ -29,15 +29,15 @@ public final class SlotSpread {
     }
 
     /**
-     * The fewest slots that do it; none if it is so.
+     * Returns the moves with the fewest slots; empty if the slots are already balanced.
      *
-     * @param held the slots of each group, all of them together
-     * @param staying those that are to have slots
+     * @param held the slots of each group, which together cover all slots
+     * @param staying the groups that are to own slots
      */
     public static List<Move> of(SortedMap<Integer, BitSet> held, List<Integer> staying) {
         List<Share> shares = new ArrayList<>();
         held.forEach((group, slots) -> shares.add(new Share(group, slots)));
-        // Who has most keeps one more if it cannot be even.
+        // If the slots do not divide evenly, the largest groups keep one more.
         List<Share> largest = shares.stream().filter(share -> staying.contains(share.group))
                 .sorted(Comparator.comparingInt(share -> -share.count)).toList();
         int left = Slots.COUNT;
@@ -62,7 +62,7 @@ public final class SlotSpread {
         return moves;
     }
 
-    /** All but the first ones. */
+    /** Returns all but the first {@code count} slots. */
     private static BitSet behind(BitSet slots, int count) {
         BitSet rest = (BitSet) slots.clone();
         for (int i = 0; i < count && !rest.isEmpty(); i++) {

@@ -39,9 +39,11 @@ public sealed interface SpecChange {
             PlacementPolicy policy = spec.policy().drain(node.id(), drained);
             for (ClusterMap.Group group : map.groups()) {
                 if (drained && policy.drained().containsAll(group.members())) {
-                    throw new UserError(group.members().size() == 1 ? "it is the only node: nobody else could lead"
-                            : "nobody would be left to lead group " + group.id() + ": " + map.names(group.members())
-                                    + " would all be drained. Have one lead again first: balsa cluster drain NODE"
+                    throw new UserError(group.members().size() == 1
+                            ? "cannot drain the only node: no other node could lead"
+                            : "no node would be left to lead group " + group.id() + ": " + map.names(group.members())
+                                    + " would all be drained. Undo the drain of one of them first: balsa cluster drain"
+                                    + " NODE"
                                     + " --undo");
                 }
             }
@@ -54,8 +56,8 @@ public sealed interface SpecChange {
         @Override
         public ClusterSpec applyTo(ClusterSpec spec, ClusterMap map) {
             if (node != null && spec.policy().drained().contains(node.id())) {
-                throw new UserError(map.name(node.id()) + " is drained and leads nothing. Have it lead again first:"
-                        + " balsa cluster drain " + node.clusterAddress() + " --undo");
+                throw new UserError(map.name(node.id()) + " is drained and cannot lead. Undo the drain first: balsa"
+                        + " cluster drain " + node.clusterAddress() + " --undo");
             }
             return with(spec, spec.policy().lead(group, node == null ? null : node.id()));
         }

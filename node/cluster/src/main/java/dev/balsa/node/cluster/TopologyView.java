@@ -4,7 +4,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What the CLUSTER commands need to see of this node. Thread-safe. */
+/** The state of this node that the CLUSTER commands need. Thread-safe. */
 public interface TopologyView {
     /** 40 hex digits. */
     String nodeId();
@@ -13,24 +13,26 @@ public interface TopologyView {
 
     LeaderTable leaders();
 
-    /** Whether CLUSTER is served: there is a port for clients that follow it. */
+    /** True if CLUSTER is served, that is, there is a port for cluster-aware clients. */
     boolean clusterEnabled();
 
-    /** Whether that port is TLS. */
+    /** True if that port uses TLS. */
     boolean clusterTls();
 
     /**
-     * Index of the last log entry that a member of a group has, as far as this node knows: the leader knows it of all,
-     * a follower of itself alone, and of the others says what the group has committed. 0 if no replica is here.
+     * The index of a member's last log entry, as far as this node knows. The leader knows it for all members; a
+     * follower knows only its own and reports the commit index for the others. 0 if this node has no replica.
      */
     long offset(int group, String nodeId);
 
-    /** Whether a member answers, as far as this node knows; true when it does not know. */
+    /** Returns whether a member is responding, as far as this node knows; true if unknown. */
     boolean seemsAlive(String nodeId);
 
-    /** Keys of a slot in database 0 whose group is led here. Ends exceptionally when this node does not lead it. */
+    /** Counts the keys of a slot in database 0. Fails if this node does not lead the slot's group. */
     CompletableFuture<Long> countKeysInSlot(int slot);
 
-    /** At most {@code count} keys of a slot in database 0. Ends exceptionally when this node does not lead it. */
+    /**
+     * Returns at most {@code count} keys of a slot in database 0. Fails if this node does not lead the slot's group.
+     */
     CompletableFuture<List<byte[]>> keysInSlot(int slot, int count);
 }

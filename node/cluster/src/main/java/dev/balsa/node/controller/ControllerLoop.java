@@ -74,7 +74,7 @@ public final class ControllerLoop implements AutoCloseable {
         return new Progress(false, reason, repeated, backoff, nowMillis + backoff);
     }
 
-    /** Returns why the latest run of a step failed, or an empty string. Any thread may ask. */
+    /** Returns why the latest run of a step failed, or an empty string. May be called on any thread. */
     public String failure(String step) {
         return steps.getOrDefault(step, Progress.NONE).failure;
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(GroupController.class);
-    /** A bootstrap is abandoned after so many rounds. */
+    /** A bootstrap is abandoned after this many rounds. */
     private static final int BOOTSTRAP_ROUNDS = 120;
 
     private final MetadataStore metadata;
@@ -114,7 +114,7 @@ public final class GroupController implements Controller {
             rounds = 0;
             change(spec.bootstrapped());
         } else if (spec.bootstrapping().keySet().stream().allMatch(id -> cluster.leaders().leader(id) != null)) {
-            // A node may have come since.
+            // A node may have joined in the meantime.
             List<String> all = map.nodes().stream().map(ClusterMap.Node::id).toList();
             List<ClusterMap.Group> rows = new ArrayList<>(map.groups());
             spec.bootstrapping().forEach((id, initialMembers) ->
@@ -165,7 +165,7 @@ public final class GroupController implements Controller {
             return true;
         }
         for (int group : ids(map)) {
-            // From then on it takes no slots: else some could come while it closes.
+            // An ended group accepts no slots; otherwise some could arrive while it is being removed.
             if (!staying.contains(group)
                     && ClusterClient.number(cluster.call(group, InternalCommand.SLOTS.words("END", ""))) != 1) {
                 return false;
@@ -174,7 +174,7 @@ public final class GroupController implements Controller {
         List<ClusterMap.Group> rows =
                 map.groups().stream().filter(row -> staying.contains(row.id())).toList();
         if (metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), rows))) {
-            LOG.info("groups {} have ended", ids(map).stream().filter(id -> !staying.contains(id)).toList());
+            LOG.info("groups {} were removed", ids(map).stream().filter(id -> !staying.contains(id)).toList());
         }
         return false;
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *       cannot keep its groups gets them less often. Ten minutes without an attempt reset the delay.
  * </ul>
  *
- * <p>An operator's request is carried out at once, and retried after ten seconds at most.
+ * <p>An operator's request is carried out immediately, and retried after ten seconds at most.
  */
 public final class LeaderBalancer implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
@@ -29,25 +29,25 @@ public final class LeaderBalancer implements Controller {
     private static final long DESIRED_BACKOFF_MILLIS = 1_000;
     private static final long DESIRED_BACKOFF_MAX_MILLIS = 10_000;
 
-    /** A group as this class sees it. Thread-safe. */
+    /** The balancer's view of a group. Thread-safe. */
     public interface Led {
         String name();
 
-        /** Raft address of the member that is to lead; empty: this one. */
+        /** The Raft address of the preferred leader; empty if it is this node. */
         String preferred();
 
-        /** Whether an operator has requested that leader. */
+        /** True if an operator has requested that leader. */
         boolean isDesired();
 
         boolean isLeader();
 
-        /** Asked only while this node leads. */
+        /** Called only while this node is the leader. */
         GroupStatus status();
 
-        /** Whether a snapshot of it is being written here. */
+        /** True while a snapshot of the group is being written on this node. */
         boolean savesSnapshot();
 
-        /** @return true when another leads */
+        /** @return true once another node leads */
         CompletableFuture<Boolean> transferLeadership(String raftAddress);
     }
 
@@ -70,8 +70,8 @@ public final class LeaderBalancer implements Controller {
     private final LongSupplier afterMillis;
 
     /**
-     * @param groups those of now; they come and go
-     * @param afterMillis how long one must have led; 0 = nothing is handed over
+     * @param groups supplies the current groups, which may change
+     * @param afterMillis the minimum time as leader before a transfer; 0 disables automatic transfers
      */
     public LeaderBalancer(Supplier<List<? extends Led>> groups, LongSupplier afterMillis) {
         this.groups = groups;
@@ -118,7 +118,7 @@ public final class LeaderBalancer implements Controller {
         boolean ready = false;
         for (GroupStatus.Follower follower : status.followers()) {
             if (follower.alive() && follower.matchIndex() + 1 < status.firstIndex()) {
-                // It is getting a snapshot, which a new leader would have to begin again.
+                // The follower is receiving a snapshot, which a new leader would have to restart.
                 return false;
             }
             ready |= follower.peer().equals(to) && follower.isUpToDate();

@@ -21,7 +21,7 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Whether this node leads the metadata group, and therefore runs the cluster-wide controllers. */
+    /** Returns whether this node leads the metadata group, and therefore runs the cluster-wide controllers. */
     public boolean isLeader() {
         return replica.isLeader();
     }
@@ -36,7 +36,7 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
         return cluster.await(replica.newest(ReplicaState::cluster));
     }
 
-    /** As {@link #read}, but retries while the group elects a leader or adds this node. */
+    /** Like {@link #read}, but retries while the group elects a leader or adds this node. */
     public ClusterMetadata readRetrying() throws IOException, InterruptedException {
         long deadline = cluster.scheduler().nanos() + ELECTION_NANOS;
         while (true) {

@@ -34,7 +34,7 @@ public final class PlacementController implements Controller {
     private volatile String reportedFull = "";
     private int rounds;
 
-    /** @param timeoutSeconds after so long a dead node's replicas go to others; 0: never */
+    /** @param timeoutSeconds the time after which an unreachable node's replicas are reassigned; 0: never */
     public PlacementController(MetadataStore metadata, NodeStatusClient nodes,
             LongSupplier timeoutSeconds) {
         this.metadata = metadata;
@@ -83,7 +83,7 @@ public final class PlacementController implements Controller {
         if (!placed.equals(map.groups()) && fits(map, placed)
                 && metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), placed))) {
             placed.stream().filter(group -> !map.groups().contains(group)).forEach(group -> LOG.info(
-                    "group {} belongs on {} from now on", group.id(), group.members().stream()
+                    "group {}: replicas reassigned to {}", group.id(), group.members().stream()
                             .map(map::node).map(node -> node == null ? "?" : node.clusterAddress()).toList()));
         }
     }
@@ -99,7 +99,8 @@ public final class PlacementController implements Controller {
         String full = Placement.full(map.groups(), placed, bytes, room);
         if (!full.equals(reportedFull) && !full.isEmpty()) {
             ClusterMap.Node node = map.node(full);
-            LOG.warn("replicas stay where they are: {} has no room for what it would get. Give it more memory or a"
+            LOG.warn("replica placement unchanged: {} has too little free memory for its new replicas. Give it more"
+                    + " memory or a"
                     + " higher maxmemory, or add a node", node == null ? full : node.clusterAddress());
         }
         reportedFull = full;

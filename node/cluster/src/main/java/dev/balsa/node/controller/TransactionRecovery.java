@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionRecovery implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRecovery.class);
-    /** A live proxy releases the participants of a committed transaction much sooner. */
+    /** A live proxy releases the participants of a committed transaction well within this time. */
     private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
     /** A cluster of one group may still have transactions from the time when it had more. */
     private static final int ROUNDS_BETWEEN_WITH_ONE_GROUP = 16;
@@ -37,7 +37,7 @@ public final class TransactionRecovery implements Controller {
     private final ReplicaRegistry replicas;
     private final MetadataStore metadata;
     private final ClusterClient cluster;
-    /** When each open transaction was first seen, by group and id. */
+    /** The time at which each open transaction was first seen, by group and ID. */
     private final Map<Integer, Map<Long, Long>> seenMillis = new ConcurrentHashMap<>();
     private int rounds;
 

@@ -9,20 +9,20 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * Keys that have changed since they were sent: they are sent again, as they are by then, so nothing piles up. Owned by
- * the loop of the group that they leave.
+ * The keys that have changed since they were sent. They are resent with their current values, so repeated changes do
+ * not accumulate. Owned by the source group's event loop.
  */
 final class ChangedKeys {
-    /** Beyond that the copy is made anew. */
+    /** Beyond this many keys, the copy is restarted. */
     private static final int KEYS_MAX = 1 << 20;
 
     private final BitSet slots;
     private final SequencedSet<Name> names = new LinkedHashSet<>();
     private boolean lost;
 
-    /** Equal by content. */
+    /** A key and its database, compared by content. */
     record Name(int database, ByteBuffer content) {
-        /** Not to be changed. */
+        /** The caller must not modify the array. */
         @SuppressWarnings("ByteBufferBackingArray") // It wraps a whole array.
         byte[] key() {
             return content.array();
@@ -38,7 +38,7 @@ final class ChangedKeys {
         this.slots = slots;
     }
 
-    /** Whether a key is in the slots that move. */
+    /** Returns whether a key is in a migrating slot. */
     boolean concern(byte[] key, int offset, int length) {
         return !lost && slots.get(Slots.slot(key, offset, length));
     }
@@ -48,17 +48,17 @@ final class ChangedKeys {
         lost |= names.size() > KEYS_MAX;
     }
 
-    /** The key is sent as it is now. */
+    /** Called when the key is sent with its current value. */
     void remove(Name name) {
         names.remove(name);
     }
 
-    /** Anything may have changed. */
+    /** Gives up tracking, because any key may have changed. */
     void lose() {
         lost = true;
     }
 
-    /** Whether nobody knows any more what has changed. */
+    /** True if the set of changed keys is no longer known. */
     boolean isLost() {
         return lost;
     }
@@ -67,12 +67,12 @@ final class ChangedKeys {
         return names.size();
     }
 
-    /** Those that are to be sent; not to be changed. */
+    /** The keys that are still to be sent. The caller must not modify the set. */
     Set<Name> all() {
         return names;
     }
 
-    /** The one that has waited longest. */
+    /** The key that has waited longest. */
     Name first() {
         return names.getFirst();
     }

@@ -10,13 +10,16 @@ import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A large value as it was at one moment. Made on the group's loop; read by any one thread while the view is open. */
+/**
+ * A point-in-time view of a large value. Created on the group's event loop; read by any single thread while the view is
+ * open.
+ */
 final class FrozenValue {
     private final Name name;
     private final KeyPieces.Value value;
     private final long millis;
 
-    /** Takes what stands behind the head of BALSA SLOTRUN. */
+    /** Receives the arguments that follow the header of BALSA SLOTRUN. */
     @FunctionalInterface
     interface Sink {
         void piece(List<byte[]> commands) throws IOException, InterruptedException;
@@ -28,7 +31,7 @@ final class FrozenValue {
         this.millis = millis;
     }
 
-    /** Gives the commands that make it anew, without its deadline. */
+    /** Emits the commands that recreate the value, without its expiry time. */
     void send(int pieceBytes, Sink sink) throws IOException, InterruptedException {
         byte[] key = name.key();
         sink.piece(piece(List.of(words("UNLINK", key)), SlotRunCommand.ANY_SIZE));

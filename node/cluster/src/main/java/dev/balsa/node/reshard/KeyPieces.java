@@ -31,31 +31,31 @@ import org.jspecify.annotations.Nullable;
  *     list       RPUSH name e e e ...         RPUSH name e e e ...
  *     stream     RESTORE name <its groups>    XADD name id f v, XADD ...    XSETID name ...
  *
- * After each piece the value has a size that is known before, so whoever lost the reply finds out what has arrived.
+ * The value's size after each piece is known in advance, so a sender that lost a reply can find out what has arrived.
  */
 
-/** A key's value as commands of moderate size, which make it anew. Pure functions. */
+/** Converts a key's value to commands of moderate size that recreate it. Pure functions. */
 public final class KeyPieces {
-    /** The size after these commands cannot be told before. */
+    /** The size after these commands is not known in advance. */
     public static final long ANY_SIZE = -1;
 
     private static final int PIECE_BYTES = 1 << 20;
-    /** What an argument takes beside its bytes, about. */
+    /** The approximate overhead of an argument. */
     private static final int ARGUMENT_BYTES = 16;
 
-    /** Takes the pieces in their order. */
+    /** Receives the pieces in order. */
     @FunctionalInterface
     public interface Sink {
         /**
-         * @param commands that belong together
-         * @param size that the value has after them, as {@link #sizeCommand} tells it; if it had that before, or it
-         *     is {@link #ANY_SIZE}, they may be repeated
+         * @param commands the commands of one piece
+         * @param size the value's size after them, as {@link #sizeCommand} reports it; if it equals the size before, or
+         *     is {@link #ANY_SIZE}, the commands may be repeated
          */
         void piece(List<byte[][]> commands, long size) throws IOException;
     }
 
     /**
-     * A value that is not small, where it lies.
+     * A reference to a value that is not small; the value is not copied.
      *
      * @param large null for a string, whose bytes are at {@code offset}
      */
@@ -66,19 +66,19 @@ public final class KeyPieces {
         }
     }
 
-    /** Where pieces go, and how long they are. */
+    /** The sink for the pieces, and their size. */
     private record Out(Sink sink, int pieceBytes) {}
 
     private KeyPieces() {}
 
-    /** Whether one RESTORE of moderate size makes the value. */
+    /** Returns whether a single RESTORE of moderate size can recreate the value. */
     public static boolean isSmall(EntryView entry) {
         return entry.isLarge()
                 ? entry.large().memoryBytes() <= PIECE_BYTES
                 : entry.isInteger() || entry.type() != ValueType.STRING || entry.valueLength() <= PIECE_BYTES;
     }
 
-    /** The command that tells the size of a value. */
+    /** The command that returns the size of a value. */
     public static byte[] sizeCommand(ValueType type) {
         return word(switch (type) {
             case STRING -> "STRLEN";
@@ -90,12 +90,12 @@ public final class KeyPieces {
         });
     }
 
-    /** Gives the pieces that make a value which is not small under a name that nothing is under. */
+    /** Emits the pieces that recreate a value that is not small. The key {@code name} must not exist. */
     public static void make(EntryView entry, byte[] name, Sink sink) throws IOException {
         make(Value.of(entry), name, PIECE_BYTES, sink);
     }
 
-    /** As the other, in pieces of about so many bytes. */
+    /** Like {@link #make(EntryView, byte[], Sink)}, with pieces of about {@code pieceBytes}. */
     public static void make(Value value, byte[] name, int pieceBytes, Sink sink) throws IOException {
         Out out = new Out(sink, pieceBytes);
         try {
@@ -144,7 +144,7 @@ public final class KeyPieces {
         piece.end();
         if (hash.timed() > 0) {
             Batch batch = new Batch(out);
-            batch.size = ANY_SIZE; // a field whose time is over goes at once
+            batch.size = ANY_SIZE; // a field that has already expired is deleted immediately
             hash.table().forEach(field -> {
                 if (hash.expireAt(field) != 0) {
                     batch.add(word("HPEXPIREAT"), name, word(Long.toString(hash.expireAt(field))), word("FIELDS"),
@@ -194,7 +194,7 @@ public final class KeyPieces {
         batch.end();
     }
 
-    /** Commands that are handed on together when they are long enough. */
+    /** Collects commands and emits them as one piece when they are large enough. */
     private static final class Batch {
         private final Out out;
         private List<byte[][]> commands = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class KeyPieces {
         }
     }
 
-    /** One command that takes elements until it is long enough. */
+    /** One command that collects elements until it is large enough. */
     private static final class Piece {
         private final Batch batch;
         private final byte[] command;
@@ -242,7 +242,7 @@ public final class KeyPieces {
             this.name = name;
         }
 
-        /** @param element its words: one, or field and value, or score and member */
+        /** @param element its arguments: a single one, field and value, or score and member */
         void add(byte[]... element) {
             long more = 0;
             for (byte[] word : element) {

@@ -25,31 +25,31 @@ import java.util.Objects;
 import java.util.Set;
 
 /*
- * A large value that changes all the time could never be sent again "as it is by then". So it goes once, as it was at
- * one moment, and the commands that change it from then on go behind it:
+ * Resending would never converge for a large value that changes constantly. It is therefore sent once, from a
+ * point-in-time view, followed by the commands that change it afterwards:
  *
- *     met by SlotCopy ─► waiting ─ freeze ─► followed ─ each command is noted ─► last: its deadline
- *                                               └─ anything else happens to it ─► changed, as any key
+ *     found by SlotCopy ─► waiting ─ freeze ─► followed ─ each command is recorded ─► last: its expiry time
+ *                                                 └─ any other change ─► changed, like any other key
  *
- * The target has it without a deadline until the end: that may be put off while the value is on its way.
+ * The target holds it without an expiry time until the end, because the TTL may be extended during the transfer.
  */
 
-/** Called when keys of moving slots change; looks after the large ones. Owned by the group's loop. */
+/** Listens for changes to keys of migrating slots, and manages the large ones. Owned by the group's event loop. */
 final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecorder {
-    /** Beyond that the copy is made anew. */
+    /** If the recorded commands exceed this size, the copy is restarted. */
     private static final long BEHIND_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
-    /** What the heap needs for a command beside its bytes. */
+    /** The heap overhead of a recorded command. */
     private static final long COMMAND_BYTES = 64;
 
     private final ChangedKeys changed;
     private final MoveLimits limits;
     private final Set<Name> waiting = new LinkedHashSet<>();
     private final Map<Name, Followed> followed = new LinkedHashMap<>();
-    /** Followed keys that the command in execution has changed. */
+    /** Followed keys that the executing command has changed. */
     private final Set<Name> touched = new LinkedHashSet<>();
     private long behindBytes;
 
-    /** A value as the last command has left it. */
+    /** The state of a followed value after the last command. */
     private static final class Followed {
         private final ValueType type;
         private final ArrayDeque<RunCommand> behind = new ArrayDeque<>();
@@ -66,7 +66,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
             deadlineMillis = database.expireAtMillis(ref);
         }
 
-        /** Whether it is still that value, and not one that has come in its place. */
+        /** Returns whether the key still holds this value and not a replacement. */
         boolean isAt(Database database, int ref, long nowMillis) {
             return ref != Keyspace.MISSING && database.type(ref) == type && canFollow(database, ref)
                     && (deadlineMillis == 0 || deadlineMillis > nowMillis);
@@ -78,7 +78,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         this.limits = limits;
     }
 
-    /** Fields with deadlines would die at the target before the command is there that puts them off. */
+    /** Fields with a TTL could expire on the target before the command that extends it arrives. */
     private static boolean canFollow(Database database, int ref) {
         return SlotRunCommand.size(database, ref) != SlotRunCommand.ANY_SIZE
                 && !database.entry(ref).hasFieldExpiry();
@@ -88,7 +88,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         return ref != Keyspace.MISSING && canFollow(database, ref) && database.memoryBytes(ref) > limits.wholeBytes();
     }
 
-    /** Whether a key that is to be sent goes in pieces: then it is looked after from now on. */
+    /** Returns whether a key must be sent in pieces, and if so starts to manage it. */
     boolean tryAdd(Name name, Database database, int ref) {
         if (!isLarge(database, ref)) {
             waiting.remove(name);
@@ -102,7 +102,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         return !waiting.isEmpty();
     }
 
-    /** The values that wait, which stay as they are for their reader. What changes them from now on is noted. */
+    /** Returns frozen views of the waiting values. Commands that change them are recorded from then on. */
     List<FrozenValue> freeze(Keyspace keyspace) {
         keyspace.time(keyspace.logMillis(), keyspace.logMillis());
         List<FrozenValue> values = new ArrayList<>();
@@ -121,13 +121,13 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         return values;
     }
 
-    // -- what is sent ---------------------------------------------------------------------------------------------
+    // -- sending --------------------------------------------------------------------------------------------------
 
     long behindBytes() {
         return behindBytes;
     }
 
-    /** The next piece of the commands that were noted. */
+    /** The next piece of the recorded commands. */
     List<byte[]> behind() {
         return behind(limits.pieceBytes());
     }
@@ -149,7 +149,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         return command.text().length + COMMAND_BYTES;
     }
 
-    /** The commands that are left, and the deadlines: nothing changes any more. A key that has died is sent anew. */
+    /** Returns the remaining commands and the expiry times, once the slots are fenced. An expired key is resent. */
     List<byte[]> last(Keyspace keyspace) {
         long now = keyspace.logMillis();
         keyspace.time(now, now);
@@ -164,7 +164,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         return piece;
     }
 
-    // -- what happens meanwhile -----------------------------------------------------------------------------------
+    // -- concurrent changes ---------------------------------------------------------------------------------------
 
     @Override
     public void changed(int database, byte[] key, int offset, int length) {
@@ -189,7 +189,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
             command.body().run(call);
             return;
         }
-        // Scripts and transactions come here, and then each of their commands.
+        // This method is called for a script or transaction, and then for each of its commands.
         resendChanged();
         int replyFrom = call.reply().length();
         try {
@@ -200,7 +200,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         }
     }
 
-    /** Whether the target can be told what the command has done to the value. */
+    /** Records the command's effect on the value. Returns false if it cannot be replayed on the target. */
     private boolean note(Name name, Command command, Call call, int replyFrom) {
         Followed value = Objects.requireNonNull(followed.get(name));
         int ref = name.database() == call.databaseIndex() ? name.find(call.keyspace()) : Keyspace.MISSING;

@@ -25,19 +25,19 @@ import org.slf4j.LoggerFactory;
 
 /*
  *     TAKE   PUT PUT ... PUT    PUT ... PUT             FENCE   OWN
- *            all keys           those that have         the rest
- *                               changed meanwhile
+ *            all keys           keys that changed       the rest
+ *                               in the meantime
  *            ──────── clients are served ──────────────┤ wait  ├─ by the target
  */
 
-/** One attempt to bring some slots to another group. Used by one thread, once. */
+/** One attempt to migrate a batch of slots to another group. Single use, by one thread. */
 final class MigrationAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationAttempt.class);
-    /** Clients wait: who has not answered by then is asked whether it ever will. */
+    /** The timeout for OWN, during which clients wait. After it, the target is asked for the final outcome. */
     private static final int OWN_MILLIS = 1_000;
-    /** So much may be left to be sent while clients wait. */
+    /** The maximum amount left to send while clients wait. */
     private static final long LAST_BYTES = 256 << 10;
-    /** After so many rounds in which it has not become less, more may be left, for else it would never end. */
+    /** After this many rounds without progress, a larger remainder is allowed so that the migration can finish. */
     private static final int ROUNDS_IN_VAIN = 32;
     private static final long LAST_BYTES_IN_VAIN = 2 << 20;
     private static final long LAST_BYTES_OF_ONE_SLOT = 64L << 20;
@@ -61,14 +61,14 @@ final class MigrationAttempt {
         this.pieces = new PieceQueue(source, next.target(), attempt);
     }
 
-    /** What the target gets while clients wait. */
+    /** The data that the target receives while clients wait. */
     private record Last(long marks, long millis, List<byte[]> commands, List<byte[]> keys) {}
 
     /**
-     * Copies the slots, and has their clients wait.
+     * Copies the slots and fences them, which makes their clients wait.
      *
-     * @return null: they change faster than they can be sent, and fewer of them would do better
-     * @throws IOException if it ended before. Then, and with null, nothing has happened to them
+     * @return null if they change faster than they can be sent, so that a smaller batch should be tried
+     * @throws IOException if the attempt failed before the fence. In that case, and with null, the slots are unaffected
      */
     @Nullable Outgoing take() throws IOException, InterruptedException {
         Outgoing fenced = null;
@@ -103,13 +103,13 @@ final class MigrationAttempt {
                 InternalCommand.SLOT_IMPORT.words("TAKE", Slots.text(row.slotSet()),
                 id, attempt, turn, Slots.text(next.slots()))));
         if (held < 0) {
-            throw new IOException("group " + next.target() + " does not take slots now");
+            throw new IOException("group " + next.target() + " does not accept slots now");
         }
         boolean _ = between(_ -> copy.follow(true));
         shareScripts(held == 0);
     }
 
-    /** A group without slots has missed which functions there are. Of scripts any may be lacking. */
+    /** A group without slots has missed function loads, and any group may lack some scripts. */
     private void shareScripts(boolean functions) throws IOException, InterruptedException {
         if (functions && ask(id, words("FUNCTION", "DUMP")) instanceof RespReply.Bulk(byte[] dump)) {
             ask(next.target(), words("FUNCTION", "RESTORE", dump, "FLUSH"));
@@ -125,7 +125,7 @@ final class MigrationAttempt {
         }
     }
 
-    /** Whether so little is left that clients can wait for it. */
+    /** Sends changes until the remainder is small enough for clients to wait for it. Returns false if that fails. */
     private boolean catchUp() throws IOException, InterruptedException {
         long least = Long.MAX_VALUE;
         for (int inVain = 0; inVain < ROUNDS_IN_VAIN; inVain++) {
@@ -150,7 +150,7 @@ final class MigrationAttempt {
         return false;
     }
 
-    /** Whether no more than that is left when the target has what was sent. */
+    /** Returns whether at most {@code bytes} remain once the target has received everything sent so far. */
     private boolean isLeft(long bytes) throws IOException, InterruptedException {
         if (read(SlotCopy::changedBytes) > bytes) {
             return false;
@@ -159,24 +159,25 @@ final class MigrationAttempt {
         return read(SlotCopy::changedBytes) <= bytes;
     }
 
-    /** Reads on the group's loop, unless the attempt is of no use any more. */
+    /** Reads on the group's event loop; fails if the attempt can no longer succeed. */
     private <T> T read(Function<SlotCopy, T> what) throws IOException, InterruptedException {
         if (!source.leadership().isLeader()) {
-            throw new IOException("another node leads");
+            throw new IOException("this node is no longer the leader");
         }
         return between(now -> {
             BitSet order = now.slots().requests().get(next.target());
             if (copy.isLost() || order == null || !order.intersects(next.slots())) {
-                throw new IllegalStateException(copy.isLost() ? "too much has changed meanwhile" : "it was cancelled");
+                throw new IllegalStateException(copy.isLost() ? "too much data changed during the copy"
+                        : "the migration was cancelled");
             }
             return what.apply(copy);
         });
     }
 
-    /** Values that are too large for a piece go as they are at one moment; what changes them follows. */
+    /** Sends values that are too large for one piece from a point-in-time view; their later changes follow. */
     private void copyLarge() throws IOException, InterruptedException {
         while (read(slots -> slots.large().areWaiting())) {
-            // A target that cannot take them says so before they are read.
+            // Check that the target accepts such values before reading them.
             pieces.probe();
             List<FrozenValue> values = new ArrayList<>();
             CompletableFuture<Runnable> view = source.freeze(now -> values.addAll(copy.large().freeze(now)));
@@ -203,12 +204,12 @@ final class MigrationAttempt {
                 ask(id, InternalCommand.SLOTS.words("FENCE", attempt, next.target(), Slots.text(next.slots()))));
         Optional<Outgoing> departure = between(now -> Optional.ofNullable(now.slots().outgoing()));
         if (done != 1 || departure.isEmpty() || departure.get().attempt() != attempt) {
-            throw new IOException("the group does not hold these slots any more");
+            throw new IOException("the group no longer owns these slots");
         }
         return departure.get();
     }
 
-    /** Sends the last changes: the target has the slots, or (null) nobody knows. */
+    /** Sends the last changes and hands the slots to the target. Returns null if the outcome is unknown. */
     @Nullable Outcome transferOwnership() throws InterruptedException {
         try {
             // This replica has applied the fence, and every change before it.
@@ -224,7 +225,7 @@ final class MigrationAttempt {
             outcome = SlotMigration.outcome(source.await(source.ask(next.target(), own), OWN_MILLIS));
             return outcome;
         } catch (IOException e) {
-            LOG.warn("group {}: group {} does not say whether it has slots {} now, and is asked again: {}", id,
+            LOG.warn("group {}: group {} did not confirm ownership of slots {}, will retry: {}", id,
                     next.target(), Slots.text(next.slots()), e.getMessage());
             return null;
         } finally {
@@ -236,7 +237,7 @@ final class MigrationAttempt {
         var _ = source.between(_ -> copy.follow(false));
     }
 
-    /** Says in the log how it went; returns for how many milliseconds clients have waited. */
+    /** Logs the result and returns the time that clients waited, in milliseconds. */
     long report() {
         long millis = Math.ceilDiv(source.nanos() - fencedNanos, 1_000_000);
         LOG.info("group {}: slots {} {} group {}: {} keys, {} bytes; their clients waited for {} ms", id,

@@ -15,16 +15,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The target has the same value and runs with the source's time, so most commands go as they came. But it has none of
- * the other keys, and it keeps the value in other nodes and another order:
+ * The target has the same value and executes with the source's time, so most commands are forwarded unchanged. However,
+ * it has none of the other keys, and it stores the value in different internal nodes and in a different order:
  *
- *     LMOVE a key LEFT RIGHT          RPUSH key <what it replied>
+ *     LMOVE a key LEFT RIGHT          RPUSH key <the returned element>
  *     BLPOP a key 0                   LPOP key 1
- *     SPOP key 2                      SREM key <what it replied>
- *     XADD key MAXLEN ~ 1000 * f v    XADD key MAXLEN <what is left> * f v
+ *     SPOP key 2                      SREM key <the returned members>
+ *     XADD key MAXLEN ~ 1000 * f v    XADD key MAXLEN <the resulting length> * f v
  */
 
-/** What a command that has just run did to one value, as a command on that alone. Used at once, on the group's loop. */
+/**
+ * Rewrites the effect of a command on one value as a command on that key alone. Used immediately after the command has
+ * run, on the group's event loop.
+ */
 final class OneKeyCommand {
     private static final List<byte[]> NOTHING = List.of();
 
@@ -34,7 +37,7 @@ final class OneKeyCommand {
     private final int replyFrom;
     private final byte[] key;
 
-    /** @param replyFrom where its reply begins */
+    /** @param replyFrom the offset of the command's reply */
     OneKeyCommand(Command command, Call call, int replyFrom, byte[] key) {
         this.command = command;
         this.args = call.args();
@@ -44,9 +47,9 @@ final class OneKeyCommand {
     }
 
     /**
-     * The words; none if only its deadline has changed, or nothing; null if there is no such command.
+     * Returns the rewritten command: empty if at most the expiry time has changed, null if there is no equivalent.
      *
-     * @param before the value's size, as is {@code after}
+     * @param before the value's size before the command; {@code after} is its size afterwards
      */
     @Nullable List<byte[]> words(long before, long after) {
         long taken = before - after;
@@ -89,7 +92,7 @@ final class OneKeyCommand {
         return SpecTable.keys(command.spec(), args, i -> other[0] |= !isKey(i)) > 0 && !other[0];
     }
 
-    /** The command that pops where an argument says. */
+    /** The pop command for the side that argument {@code i} names. */
     private String side(int i) {
         return args.is(i, "LEFT") ? "LPOP" : args.is(i, "RIGHT") ? "RPOP" : args.is(i, "MIN") ? "ZPOPMIN" : "ZPOPMAX";
     }
@@ -106,7 +109,7 @@ final class OneKeyCommand {
         return taken >= 0 ? popped(pop, taken) : withReplied(push);
     }
 
-    /** A command with the elements of the reply, if that was kept. */
+    /** Returns a command with the elements of the reply, or null if the reply was not kept. */
     private @Nullable List<byte[]> withReplied(String word) {
         if (reply.isLost()) {
             return null;

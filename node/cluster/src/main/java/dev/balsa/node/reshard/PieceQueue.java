@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The pieces of an attempt on their way to the target: numbered, two at a time, at their pace. Used by one thread. */
+/**
+ * Sends the pieces of a migration attempt to the target: numbered, at most two in flight, and rate-limited. Used by one
+ * thread.
+ */
 final class PieceQueue {
     private static final int ON_THEIR_WAY = 2;
-    /** A longer one may go through the log in parts, and the next would overtake it. */
+    /** A larger piece may go through the log in parts, and the next piece could overtake it. */
     private static final int IN_ORDER_MAX_BYTES = 512 << 10;
-    /** Time that was not used is made up for, but no more of it. */
+    /** The maximum unused time that the rate limiter credits to later pieces. */
     private static final long SAVED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final SlotSource source;
@@ -48,16 +51,16 @@ final class PieceQueue {
         }
     }
 
-    /** @throws IOException unless the target takes commands */
+    /** @throws IOException if the target does not accept commands on large values */
     void probe() throws IOException, InterruptedException {
         long _ = send(InternalCommand.SLOT_RUN.words(), List.of());
         drain();
     }
 
-    /** Sends the last commands at once; returns the number of the piece that ends the attempt. */
+    /** Sends the last commands without rate limiting. Returns the number of the piece that ends the attempt. */
     int last(List<byte[]> commands) throws IOException, InterruptedException {
         if (!commands.isEmpty()) {
-            // If it does not arrive, the next one comes behind a gap and is refused.
+            // If this piece is lost, the target detects the gap and refuses the next one.
             long _ = send(InternalCommand.SLOT_RUN.words(), commands);
         }
         return sent + 1;
@@ -83,7 +86,7 @@ final class PieceQueue {
         source.rest(Math.max(0, dueNanos - source.nanos()));
     }
 
-    /** Waits until the target has all. */
+    /** Waits until the target has acknowledged all pieces. */
     void drain() throws IOException, InterruptedException {
         await(0);
     }
@@ -91,7 +94,7 @@ final class PieceQueue {
     private void await(int left) throws IOException, InterruptedException {
         while (answers.size() > left) {
             if (ClusterClient.number(source.await(answers.remove())) != 1) {
-                throw new IOException("group " + target + " has given the attempt up");
+                throw new IOException("group " + target + " has aborted the migration attempt");
             }
         }
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * A command on a large value, as the target runs it by BALSA SLOTRUN.
  *
  * @param millis the source's time
- * @param size that the value has afterwards
+ * @param size the value's size after the command
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record RunCommand(long millis, long size, byte[] text) {

@@ -15,13 +15,14 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Reads the keys of some slots piece by piece, then those that have changed meanwhile. A piece is what stands behind
- * the head of BALSA SLOTIN PUT: database, key, deadline and value of each. Owned by the group's loop.
+ * Reads the keys of some slots piece by piece, then the keys that have changed in the meantime. A piece consists of the
+ * arguments after the header of BALSA SLOTIN PUT: the database, key, expiry time and value of each key. Owned by the
+ * group's event loop.
  */
 final class SlotCopy {
-    /** What a key costs beside its bytes, counted as bytes: so a piece of small keys takes no longer than others. */
+    /** The fixed cost of a key, in bytes, so that a piece of small keys takes no longer than other pieces. */
     private static final int KEY_BYTES = 256;
-    /** What more changed keys take is guessed. */
+    /** The sample size for estimating the size of the changed keys. */
     private static final int WEIGHED_MAX = 1_024;
     private static final int PAGE = 16;
     private static final byte[] GONE = {};
@@ -47,7 +48,7 @@ final class SlotCopy {
         slot = slots.nextSetBit(0);
     }
 
-    /** Notes what changes from now on, or no longer; returns which. */
+    /** Starts or stops recording changes; returns {@code on}. */
     boolean follow(boolean on) {
         if (on) {
             replica.runner().listeners().add(large);
@@ -57,7 +58,7 @@ final class SlotCopy {
         return on;
     }
 
-    /** Whether nobody knows any more what has changed. */
+    /** True if the set of changed keys is no longer known. */
     boolean isLost() {
         return changed.isLost();
     }
@@ -66,7 +67,7 @@ final class SlotCopy {
         return large;
     }
 
-    /** Whether all was read once. */
+    /** True once every key has been read once. */
     boolean hasReadAll() {
         return slot < 0;
     }
@@ -78,7 +79,7 @@ final class SlotCopy {
         return keyspace;
     }
 
-    /** The next piece of what there is. */
+    /** The next piece of the initial copy. */
     List<byte[]> next() {
         List<byte[]> piece = new ArrayList<>();
         Keyspace keyspace = beginPiece();
@@ -89,7 +90,7 @@ final class SlotCopy {
                 if (room > -pieceBytes) {
                     add(piece, name, from, ref);
                 } else {
-                    // The page goes on, and the piece is more than full.
+                    // The piece is overfull, so the rest of the page is sent later as changed keys.
                     changed.add(name);
                 }
             });
@@ -111,7 +112,7 @@ final class SlotCopy {
         return ByteBuffer.wrap(key);
     }
 
-    /** The next piece of what has changed. */
+    /** The next piece of the changed keys. */
     List<byte[]> changes() {
         List<byte[]> piece = new ArrayList<>();
         Keyspace keyspace = beginPiece();
@@ -122,13 +123,13 @@ final class SlotCopy {
         return piece;
     }
 
-    /** All that has changed, large values as a whole: nothing changes any more. */
+    /** Returns all changed keys, with large values in one piece. Called once the slots are fenced. */
     List<byte[]> last() {
         fenced = true;
         return changes();
     }
 
-    /** What is left to be sent, about. */
+    /** The approximate number of bytes left to send. */
     long changedBytes() {
         if (large.areWaiting()) {
             return Long.MAX_VALUE;

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the slots of a group that are ordered elsewhere, step by step, while this node leads it. It keeps nothing that
- * the next leader would need: whoever that is finds in the group's state whether slots wait for an outcome, and asks
- * the target for it. Used by one thread at a time.
+ * Migrates the requested slots of a group in batches while this node leads it. It keeps no state that the next leader
+ * would need: that leader sees in the group's state whether fenced slots await an outcome, and asks the target for it.
+ * Used by one thread at a time.
  */
 public final class SlotMigration {
     private static final int ATTEMPTS_BITS = 20;
@@ -29,7 +29,7 @@ public final class SlotMigration {
 
     private final SlotSource source;
     private long attempts;
-    /** Fewer after a step whose keys changed faster than they could be sent. */
+    /** The maximum batch size, reduced after a batch whose keys changed faster than they could be sent. */
     private int slotsMax = Slots.COUNT;
     private volatile String doing = "";
     private long pauseMaxMillis;
@@ -39,18 +39,18 @@ public final class SlotMigration {
     }
 
     /**
-     * What goes next.
+     * The next batch.
      *
-     * @param left how many are ordered to that group, these included
+     * @param left the number of slots still requested for that group, including this batch
      */
     record Next(int target, BitSet slots, int left) {}
 
-    /** What is under way, in a sentence; empty: nothing. Any thread may ask. */
+    /** A one-sentence description of the migration in progress, or an empty string. May be called on any thread. */
     String doing() {
         return doing;
     }
 
-    /** Takes steps as long as there are any, and as they succeed. */
+    /** Migrates batches until none is left or one fails. */
     public void run() throws IOException, InterruptedException {
         boolean more = true;
         while (more) {
@@ -60,7 +60,7 @@ public final class SlotMigration {
         rest();
     }
 
-    /** Nothing is ordered any more. */
+    /** Resets the state when no migration is requested. */
     void rest() {
         doing = "";
         pauseMaxMillis = 0;
@@ -68,7 +68,7 @@ public final class SlotMigration {
     }
 
     private boolean step(long term) throws IOException, InterruptedException {
-        // Behind everything that earlier leaders have written.
+        // This read includes everything that earlier leaders have written.
         Optional<Outgoing> waiting = source.await(source.newest(now -> Optional.ofNullable(now.slots().outgoing())));
         if (waiting.isPresent()) {
             end(waiting.get(), null);
@@ -83,7 +83,7 @@ public final class SlotMigration {
         if (!source.mayMove()) {
             throw new IOException(ClusterClient.MAY_NOT_MOVE);
         }
-        // Numbers of a term are this leader's alone, and grow.
+        // Attempt numbers include the term, so they are unique to this leader and increase.
         MigrationAttempt step = new MigrationAttempt(source, next, term << ATTEMPTS_BITS | ++attempts);
         Outgoing fenced = step.take();
         if (fenced == null) {
@@ -95,7 +95,7 @@ public final class SlotMigration {
         return true;
     }
 
-    /** As many slots of an order as make a step, one at least. */
+    /** Selects one batch of slots from a migration request, with at least one slot. */
     private @Nullable Next next(ReplicaState state) {
         Map.Entry<Integer, BitSet> order = state.slots().requests().firstEntry();
         if (order == null) {
@@ -120,10 +120,10 @@ public final class SlotMigration {
     }
 
     /**
-     * Ends the waiting of clients: the target has the slots, or never will.
+     * Lifts the fence once it is certain that the target owns the slots or never will.
      *
-     * @param heard what the target has said, null: nothing. Then it is told that the attempt is void, and says whether
-     *     that is so
+     * @param heard the outcome that the target reported. If null, the target is asked to abort the attempt and replies
+     *     with the final outcome
      */
     private void end(Outgoing fenced, @Nullable Outcome heard) throws IOException, InterruptedException {
         Outcome outcome = heard;

@@ -25,9 +25,12 @@ import java.util.function.LongSupplier;
  * updates the map when slots have arrived.
  */
 public final class SlotMigrationController implements Controller {
-    /** An import is aborted after so many rounds without progress; a batch takes seconds. */
+    /** An import is aborted after this many rounds without progress; a batch takes seconds. */
     private static final int ROUNDS_WITHOUT_PROGRESS = 30;
-    /** The next batch of a request begins sooner, so that the map changes once for the whole request. */
+    /**
+     * The idle rounds before the map is updated. A request's next batch starts sooner, so the map changes once per
+     * request.
+     */
     private static final int CALM_ROUNDS = 2;
 
     private final ReplicaRegistry hosted;
@@ -36,7 +39,7 @@ public final class SlotMigrationController implements Controller {
     private final LongSupplier bytesPerSecond;
     private final Map<Integer, Watch> watches = new ConcurrentSkipListMap<>();
 
-    /** A group as it was seen. Owned by one thread at a time. */
+    /** The last observed state of a group. Owned by one thread at a time. */
     private static final class Watch {
         private final SlotMigration sender;
         private long progress;
@@ -57,8 +60,8 @@ public final class SlotMigrationController implements Controller {
     }
 
     /**
-     * @param hosted the groups that have a replica here; they come and go
-     * @param bytesPerSecond that a group sends at most
+     * @param hosted the groups with a local replica, which may change
+     * @param bytesPerSecond the maximum rate at which a group sends
      */
     public SlotMigrationController(ReplicaRegistry hosted, MetadataStore metadata, LongSupplier bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
@@ -112,7 +115,7 @@ public final class SlotMigrationController implements Controller {
         }
     }
 
-    /** What the groups that are led here send, and what holds it up: a sentence each. Any thread may ask. */
+    /** Returns one sentence for each local leader's migration, with any failure. May be called on any thread. */
     public List<String> doing(ControllerLoop loop) {
         List<String> lines = new ArrayList<>();
         for (Replica group : hosted) {
@@ -121,7 +124,7 @@ public final class SlotMigrationController implements Controller {
             if (watch != null && !doing.isEmpty()) {
                 String failure = loop.failure(stepName(group));
                 lines.add("group " + group.id() + ": " + doing
-                        + (failure.isEmpty() ? "" : "; it was held up, and is tried again: " + failure));
+                        + (failure.isEmpty() ? "" : "; the last attempt failed, will retry: " + failure));
             }
         }
         return lines;

@@ -14,55 +14,55 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A replica whose slots are sent, with the other groups and the time: those of a node, or of a simulation. */
+/** The source replica of a migration, with access to the other groups and the clock, in a node or in a simulation. */
 public interface SlotSource {
-    /** Of its group. */
+    /** The ID of its group. */
     int id();
 
-    /** The replica itself; only for what runs on its loop. */
+    /** The replica itself; may be used only on its event loop. */
     SlotGroup replica();
 
     Leadership leadership();
 
-    /** Which groups there are. */
+    /** The current cluster map. */
     ClusterMap map();
 
-    /** Whether slots may move now. */
+    /** True if slots may be migrated now. */
     boolean mayMove();
 
-    /** How fast they do. */
+    /** The rate and batch sizes. */
     MoveLimits limits();
 
-    /** A look at the data after everything that is committed by now. */
+    /** Reads the state after all currently committed entries have been applied. */
     <T> CompletableFuture<T> newest(Function<ReplicaState, T> look);
 
-    /** A look at the data as they are here, between two entries. */
+    /** Reads the local state between two log entries. */
     <T> CompletableFuture<T> between(Function<ReplicaState, T> look);
 
     /**
-     * As {@link #between}, and the values that were seen stay as they are, for any thread to read.
+     * Like {@link #between}, but the values stay frozen afterwards, so that any thread can read them.
      *
-     * @return what ends that; fails while a snapshot is written
+     * @return the action that unfreezes them; fails while a snapshot is being written
      */
     CompletableFuture<Runnable> freeze(Consumer<Keyspace> look);
 
-    /** Has a group run a command; fails if it is refused, or nobody knows what became of it. */
+    /** Runs a command on a group. Fails if it is refused or its outcome is unknown. */
     CompletableFuture<RespReply> ask(int group, List<byte[]> words);
 
-    /** The target has these slots now. */
+    /** Called when the target owns these slots. */
     void moved(Outgoing slots);
 
-    /** Waits for an answer, so long at most. */
+    /** Waits for a reply, with the given timeout. */
     <T> T await(CompletableFuture<T> answer, long millis) throws IOException, InterruptedException;
 
-    /** Waits for an answer as long as a group may need for one. */
+    /** Waits for a reply, with the default timeout for groups. */
     default <T> T await(CompletableFuture<T> answer) throws IOException, InterruptedException {
         return await(answer, ClusterClient.TIMEOUT_MILLIS);
     }
 
-    /** A running clock. */
+    /** A monotonic clock. */
     long nanos();
 
-    /** Lets time pass. */
+    /** Sleeps for the given time. */
     void rest(long nanos) throws InterruptedException;
 }

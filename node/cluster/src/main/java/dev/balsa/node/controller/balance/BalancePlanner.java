@@ -11,17 +11,23 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Says what would make load and memory of a cluster more even. A function of what it is given. */
+/** Chooses a change that would balance the load and memory of a cluster. The result depends only on its inputs. */
 final class BalancePlanner {
-    /** A machine that leads so much more than the mean gives a group away, unless the mean is below the next. */
+    /**
+     * A host whose leader load exceeds the mean by this factor gives up a group, unless the mean is below
+     * WORTH_A_LEADER.
+     */
     private static final double LEADS_MORE = 1.2;
     private static final double WORTH_A_LEADER = 0.2;
-    /** Of the mean; and a node that has less than the next is not full, whatever the others have. */
+    /**
+     * The memory difference, as a fraction of the mean, that triggers a swap. Differences below WORTH_A_COPY_BYTES are
+     * ignored.
+     */
     private static final double KEEPS_MORE = 0.15;
     private static final long WORTH_A_COPY_BYTES = 64L << 20;
-    /** A group that is so busy, and twice as busy as the mean of the others, gives slots away. */
+    /** A group gives up slots if it uses this share of a core and twice the mean of the other groups. */
     private static final double BUSY = 0.7;
-    /** Of the difference: what gains less is not done. */
+    /** The minimum gain of a change, as a fraction of the imbalance. */
     private static final double GAIN_MIN = 0.1;
 
     private final ClusterMap map;
@@ -31,8 +37,8 @@ final class BalancePlanner {
     private final Map<String, String> hosts = new HashMap<>();
 
     /**
-     * @param loads of all groups
-     * @param zones of all nodes
+     * @param loads the loads of all groups
+     * @param zones the zones of all nodes
      */
     BalancePlanner(ClusterMap map, PlacementPolicy policy, Map<Integer, Load> loads, Map<String, String> zones) {
         this.map = map;
@@ -42,7 +48,7 @@ final class BalancePlanner {
         map.nodes().forEach(node -> hosts.put(node.id(), node.host()));
     }
 
-    /** The cheapest that helps. */
+    /** Returns the cheapest remedy that helps. */
     Remedy remedy() {
         Remedy remedy = leaders();
         remedy = remedy == null ? replicas() : remedy;
@@ -65,7 +71,7 @@ final class BalancePlanner {
         return Collections.max(of.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
-    /** Nodes with one host share its processors. */
+    /** Balances leaders by host, because nodes on one host share its processors. */
     private @Nullable Remedy leaders() {
         Map<String, Double> busy = new TreeMap<>();
         map.nodes().stream().filter(node -> !policy.drained().contains(node.id()))
@@ -86,7 +92,7 @@ final class BalancePlanner {
                 double gain = Math.min(load.busy(), most - busy.getOrDefault(host(node), most) - load.busy());
                 if (gain > gainMax && !policy.drained().contains(node)) {
                     gainMax = gain;
-                    best = new Remedy.Lead("the groups that " + busiest + " leads take " + percent(most)
+                    best = new Remedy.Lead("the groups led by " + busiest + " use " + percent(most)
                             + " of a core, the mean is " + percent(mean), group.id(), node);
                 }
             }
@@ -121,7 +127,7 @@ final class BalancePlanner {
                 long gain = difference - Math.abs(difference - 2 * moved);
                 if (gain > gainMax) {
                     gainMax = (double) gain;
-                    best = new Remedy.Swap("one node keeps " + (difference >> 20) + " MB more than another", full,
+                    best = new Remedy.Swap("one node stores " + (difference >> 20) + " MB more than another", full,
                             large.id(), other, small.id());
                 }
             }
@@ -139,7 +145,7 @@ final class BalancePlanner {
         return group.members().stream().map(zones::get).distinct().count();
     }
 
-    /** The group with another member in the place of one. */
+    /** Returns the group with one member replaced by another. */
     static ClusterMap.Group exchanged(ClusterMap.Group group, String from, String to) {
         return new ClusterMap.Group(group.id(), group.slots(),
                 group.members().stream().map(node -> node.equals(from) ? to : node).toList());
@@ -150,14 +156,14 @@ final class BalancePlanner {
         ClusterMap.Group hot = Collections.max(map.groups(), byLoad);
         double most = load(hot).busy();
         if (most < BUSY) {
-            return new Remedy.None("nothing to do: leaders, replicas and slots are where they belong");
+            return new Remedy.None("nothing to do: leaders, replicas and slots are balanced");
         }
-        String why = "group " + hot.id() + " takes " + percent(most) + " of a core";
-        // The metadata group is on all nodes, and gets nothing where the others are not.
+        String why = "group " + hot.id() + " uses " + percent(most) + " of a core";
+        // The metadata group is on all nodes, so it receives slots only if the other groups are on all nodes too.
         List<ClusterMap.Group> others = map.groups().stream()
                 .filter(group -> !group.equals(hot) && (group.id() != 0 || policy.spread().isAll())).toList();
         if (most < 2 * others.stream().mapToDouble(group -> load(group).busy()).average().orElse(most)) {
-            return new Remedy.None(why + ", and no other has much less to do. More groups can use more cores: balsa"
+            return new Remedy.None(why + ", and no other group is much less busy. More groups can use more cores: balsa"
                     + " cluster groups " + (map.groups().size() + 1));
         }
         ClusterMap.Group cold = Collections.min(others, byLoad);

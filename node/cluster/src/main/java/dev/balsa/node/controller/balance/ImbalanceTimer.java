@@ -3,13 +3,13 @@ package dev.balsa.node.controller.balance;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a remedy is due: after what is uneven has been so for some time. If it is uneven again at the next look, the
- * remedy has not helped, and the next one waits twice as long, up to a day. Used by one thread at a time.
+ * Delays a remedy until an imbalance has lasted for some time. If the imbalance remains at the next check, the remedy
+ * has not helped, and the delay doubles, up to a day. Used by one thread at a time.
  */
 final class ImbalanceTimer {
     private static final long WAIT_MAX_SECONDS = TimeUnit.DAYS.toSeconds(1);
     private static final int DOUBLINGS_MAX = 20;
-    /** Leaders cost nothing, and wait so much less. */
+    /** Leadership transfers are cheap, so their delay is shorter by this factor. */
     private static final int LEADERS_SOONER = 10;
 
     private Class<?> kind = Remedy.None.class;
@@ -17,10 +17,10 @@ final class ImbalanceTimer {
     private int inVain;
 
     /**
-     * In how many seconds it is due; 0: now.
+     * Returns the seconds until the remedy is due; 0 if it is due now.
      *
-     * @param now seconds of a running clock
-     * @param afterSeconds how long replicas and slots wait at first
+     * @param now a monotonic clock, in seconds
+     * @param afterSeconds the initial delay for moving replicas and slots
      */
     long left(Remedy remedy, long now, long afterSeconds) {
         if (remedy.getClass() != kind) {
@@ -34,13 +34,13 @@ final class ImbalanceTimer {
         return Math.max(0, Math.max(first, Math.min(WAIT_MAX_SECONDS, first << inVain)) - (now - sinceSeconds));
     }
 
-    /** It was done. */
+    /** Records that the remedy was applied. */
     void tried() {
         inVain = Math.min(DOUBLINGS_MAX, inVain + 1);
         interrupted();
     }
 
-    /** Nobody knows how things are: the time begins anew. */
+    /** Restarts the timer because the current load is unknown. */
     void interrupted() {
         kind = Remedy.None.class;
     }

@@ -6,23 +6,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a group has to do.
+ * The load of a group.
  *
- * @param leader a node's id
- * @param busy its share of the processor time of the thread that runs its commands: 1 is a whole core
- * @param bytes that its keys take
+ * @param leader the leader's node ID
+ * @param busy the group's share of the CPU time of the thread that runs its commands; 1 is a whole core
+ * @param bytes the memory used by its keys
  */
 record Load(String leader, double busy, long bytes) {
     /**
-     * A loop that only takes entries of other groups, or serves a front, is not busy with this one. One that waits for
-     * a processor in the middle of its commands is.
+     * Caps the loop time attributed to a group. Time spent on other groups' entries or on a frontend is not this
+     * group's load; time spent waiting for a CPU during its commands is.
      */
     private static final int LOOP_TO_WORK_MAX = 20;
 
     /**
-     * Of the groups that one node has led from one BALSA STATUS to the next, by their ids.
+     * Returns the loads, by group ID, of the groups that had the same leader in two successive BALSA STATUS reports.
      *
-     * @param before by the nodes' ids, as is {@code now}
+     * @param before the earlier reports by node ID, like {@code now}
      */
     static Map<Integer, Load> between(Map<String, NodeReport> before, Map<String, NodeReport> now) {
         Map<Integer, Load> loads = new TreeMap<>();

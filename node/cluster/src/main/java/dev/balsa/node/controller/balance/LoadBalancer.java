@@ -34,7 +34,7 @@ public final class LoadBalancer implements Controller {
     private static final int RESHARDING_LEVEL = 2;
     private static final String STEP = "load balancing";
     private static final int ROUNDS_BETWEEN_MAX = 10;
-    /** A slot that makes more of a group's load is as hot wherever it goes. */
+    /** A slot with a larger share of a group's load would be just as hot in any other group. */
     private static final double ONE_SLOT_MAX = 0.5;
 
     private final MetadataStore metadata;
@@ -55,7 +55,7 @@ public final class LoadBalancer implements Controller {
         boolean run() throws IOException, InterruptedException;
     }
 
-    /** @param afterSeconds how long load is uneven before replicas or slots move; 0: nothing ever moves for it */
+    /** @param afterSeconds how long an imbalance must last before replicas or slots move; 0 disables load balancing */
     public LoadBalancer(MetadataStore metadata, NodeStatusClient nodes, LongSupplier afterSeconds) {
         this.metadata = metadata;
         this.cluster = metadata.cluster();
@@ -63,7 +63,9 @@ public final class LoadBalancer implements Controller {
         this.afterSeconds = afterSeconds;
     }
 
-    /** Returns the next change or the reason for none; empty while the controller is idle. Any thread may ask. */
+    /**
+     * Returns the next change or the reason for none; empty while the controller is idle. May be called on any thread.
+     */
     public String next() {
         return next;
     }
@@ -98,7 +100,7 @@ public final class LoadBalancer implements Controller {
 
     private String waits(String why) {
         timeout.interrupted();
-        return "waits: " + why;
+        return "waiting: " + why;
     }
 
     private String step(ClusterMetadata state, long after, long nowMillis) throws IOException, InterruptedException {
@@ -121,7 +123,8 @@ public final class LoadBalancer implements Controller {
         long left = timeout.left(remedy, TimeUnit.MILLISECONDS.toSeconds(nowMillis), after);
         Move move = switch (remedy) {
             case Remedy.None _ -> null;
-            case Remedy.Lead lead -> new Move(map.name(lead.node()) + " is to lead group " + lead.group(),
+            case Remedy.Lead lead -> new Move(
+                    "transfer leadership of group " + lead.group() + " to " + map.name(lead.node()),
                     () -> metadata.compareAndSet(plan.with(plan.policy().choose(lead.group(), lead.node()))));
             case Remedy.Swap swap -> swap(swap, map, loads, now);
             case Remedy.Shed shed -> shed(shed, map, loads);
@@ -136,13 +139,13 @@ public final class LoadBalancer implements Controller {
         return remedy.why() + ": " + move.what + (left == 0 ? "" : " in " + left + " s");
     }
 
-    /** Why nothing is to be moved now; empty: it may. */
+    /** Returns the reason why nothing may be moved now, or an empty string. */
     private static String unrest(ClusterMap map, Map<String, NodeReport> now) {
         for (ClusterMap.Node node : map.nodes()) {
             NodeReport status = now.get(node.id());
             String name = map.name(node.id());
             if (status == null || status.number("level") < RESHARDING_LEVEL) {
-                return status == null ? name + " does not answer" : name + " has an older version or level";
+                return status == null ? name + " does not answer" : name + " has an older release or cluster version";
             }
             if (!status.text("moving").isEmpty()) {
                 return "slots are moving";
@@ -166,7 +169,8 @@ public final class LoadBalancer implements Controller {
         for (Map.Entry<String, Integer> gets : coming.entrySet()) {
             if (Objects.requireNonNull(now.get(gets.getKey())).number("room-bytes")
                     < Objects.requireNonNull(loads.get(gets.getValue())).bytes()) {
-                throw new IOException(swap.why() + ", and " + map.name(gets.getKey()) + " has no room for group "
+                throw new IOException(swap.why() + ", and " + map.name(gets.getKey()) + " has too little free memory"
+                        + " for group "
                         + gets.getValue());
             }
         }
@@ -174,8 +178,8 @@ public final class LoadBalancer implements Controller {
                 .map(row -> row.id() == swap.large() ? BalancePlanner.exchanged(row, swap.full(), swap.other())
                         : row.id() == swap.small() ? BalancePlanner.exchanged(row, swap.other(), swap.full()) : row)
                 .toList();
-        return new Move(map.name(swap.full()) + " gives its replica of group " + swap.large() + " for that of group "
-                + swap.small() + " of " + map.name(swap.other()),
+        return new Move(map.name(swap.full()) + " swaps its replica of group " + swap.large()
+                + " with the replica of group " + swap.small() + " on " + map.name(swap.other()),
                 () -> metadata.compareAndSetMap(new ClusterMap(map.epoch(), map.nodes(), rows)));
     }
 
@@ -186,16 +190,16 @@ public final class LoadBalancer implements Controller {
         NodeReport heat = nodes.ask(leader, InternalCommand.HEAT.args(shed.source(), Math.round(shed.share() * 100)));
         BitSet slots = Slots.parse(heat.text("slots"));
         if (heat.number("percent") > ONE_SLOT_MAX * 100) {
-            throw new IOException(shed.why() + ", and slot " + heat.number("hottest") + " makes "
-                    + heat.number("percent") + " % of that"
-                    + (heat.text("key").isEmpty() ? "" : ", as with the key " + heat.text("key"))
-                    + ": it would be as hot anywhere");
+            throw new IOException(shed.why() + ", and slot " + heat.number("hottest") + " accounts for " + heat.number(
+                    "percent") + " % of that"
+                    + (heat.text("key").isEmpty() ? "" : ", for example the key " + heat.text("key"))
+                    + ": moving it would not help");
         }
         if (slots.isEmpty() || !cluster.mayMove().getAsBoolean()) {
             throw new IOException(shed.why() + ", and "
-                    + (slots.isEmpty() ? "not for its keys" : ClusterClient.MAY_NOT_MOVE));
+                    + (slots.isEmpty() ? "the load does not come from its keys" : ClusterClient.MAY_NOT_MOVE));
         }
-        return new Move(slots.cardinality() + " of its slots go to group " + shed.target(), () -> {
+        return new Move("move " + slots.cardinality() + " of its slots to group " + shed.target(), () -> {
             cluster.requestMigration(Objects.requireNonNull(map.group(shed.source())), shed.target(), slots);
             return true;
         });

@@ -1,23 +1,23 @@
 package dev.balsa.node.controller.balance;
 
-/** What would make load or memory more even, the cheapest first. */
+/** A change that would balance load or memory. The kinds are listed from the cheapest to the most expensive. */
 sealed interface Remedy {
-    /** What is uneven, in a few words. */
+    /** A short description of the imbalance. */
     String why();
 
-    /** Another node leads a group: it costs nothing. */
+    /** A leadership transfer, which copies no data. */
     record Lead(String why, int group, String node) implements Remedy {}
 
-    /** Two nodes exchange replicas, a large one of the full node for a small one of the other: two copies. */
+    /** Two nodes exchange replicas: a large one of the fullest node for a small one of the other. Costs two copies. */
     record Swap(String why, String full, int large, String other, int small) implements Remedy {}
 
     /**
-     * Slots go to another group: a copy and a pause.
+     * A slot migration, which costs a copy and a pause.
      *
-     * @param share of the source's load, 0 to 1
+     * @param share the fraction of the source's load to move, 0 to 1
      */
     record Shed(String why, int source, int target, double share) implements Remedy {}
 
-    /** Nothing is uneven, or nothing would help. */
+    /** The cluster is balanced, or no change would help. */
     record None(String why) implements Remedy {}
 }
