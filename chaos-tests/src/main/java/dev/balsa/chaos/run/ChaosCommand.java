@@ -116,8 +116,8 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "With --journey: the launcher of the release that the nodes start with.")
     private @Nullable Path from;
 
-    @Option(names = "--clients", defaultValue = "5", paramLabel = "N", description = "Clients per workload (default"
-            + " 5).")
+    @Option(names = "--clients", defaultValue = "5", paramLabel = "N",
+            description = "Number of clients per workload (default 5).")
     private int clients;
 
     @Option(names = "--rate", defaultValue = "30", paramLabel = "N",
