@@ -42,9 +42,8 @@ public sealed interface SpecChange {
                     throw new UserError(group.members().size() == 1
                             ? "cannot drain the only node: no other node could lead"
                             : "no node would be left to lead group " + group.id() + ": " + map.names(group.members())
-                                    + " would all be drained. Undo the drain of one of them first: balsa cluster drain"
-                                    + " NODE"
-                                    + " --undo");
+                                    + " would all be drained. Undo the drain of one of them first:"
+                                    + " balsa cluster drain NODE --undo");
                 }
             }
             return with(spec, policy);

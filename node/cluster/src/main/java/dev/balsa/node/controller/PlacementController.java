@@ -100,8 +100,7 @@ public final class PlacementController implements Controller {
         if (!full.equals(reportedFull) && !full.isEmpty()) {
             ClusterMap.Node node = map.node(full);
             LOG.warn("replica placement unchanged: {} has too little free memory for its new replicas. Give it more"
-                    + " memory or a"
-                    + " higher maxmemory, or add a node", node == null ? full : node.clusterAddress());
+                    + " memory or a higher maxmemory, or add a node", node == null ? full : node.clusterAddress());
         }
         reportedFull = full;
         return full.isEmpty();

@@ -169,9 +169,8 @@ public final class LoadBalancer implements Controller {
         for (Map.Entry<String, Integer> gets : coming.entrySet()) {
             if (Objects.requireNonNull(now.get(gets.getKey())).number("room-bytes")
                     < Objects.requireNonNull(loads.get(gets.getValue())).bytes()) {
-                throw new IOException(swap.why() + ", and " + map.name(gets.getKey()) + " has too little free memory"
-                        + " for group "
-                        + gets.getValue());
+                throw new IOException(swap.why() + ", and " + map.name(gets.getKey())
+                        + " has too little free memory for group " + gets.getValue());
             }
         }
         List<ClusterMap.Group> rows = map.groups().stream()
@@ -190,8 +189,8 @@ public final class LoadBalancer implements Controller {
         NodeReport heat = nodes.ask(leader, InternalCommand.HEAT.args(shed.source(), Math.round(shed.share() * 100)));
         BitSet slots = Slots.parse(heat.text("slots"));
         if (heat.number("percent") > ONE_SLOT_MAX * 100) {
-            throw new IOException(shed.why() + ", and slot " + heat.number("hottest") + " accounts for " + heat.number(
-                    "percent") + " % of that"
+            throw new IOException(shed.why() + ", and slot " + heat.number("hottest") + " accounts for "
+                    + heat.number("percent") + " % of that"
                     + (heat.text("key").isEmpty() ? "" : ", for example the key " + heat.text("key"))
                     + ": moving it would not help");
         }
