@@ -2,7 +2,7 @@ package dev.balsa.proto.acl;
 
 import java.util.List;
 
-/** The categories of commands, in the order in which ACL CAT shows them. */
+/** The ACL command categories, in the order of ACL CAT. */
 public final class Categories {
     public static final List<String> ALL = List.of(
             "keyspace", "read", "write", "set", "sortedset", "list", "hash", "string", "bitmap", "hyperloglog", "geo",

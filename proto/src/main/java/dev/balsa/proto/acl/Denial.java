@@ -3,31 +3,31 @@ package dev.balsa.proto.acl;
 import java.util.Locale;
 
 /**
- * Why a user may not run a command. Immutable.
+ * The reason why a user may not run a command. Immutable.
  *
  * @param at index of the argument that is the key or channel; 0 for a command
  */
 public record Denial(Reason reason, int at) {
-    /** What is denied. Of several selectors' denials the last in this order counts, as in Redis. */
+    /** The kind of denial. If several selectors deny a request, the last kind in this order wins, as in Redis. */
     public enum Reason {
         COMMAND,
         KEY,
         AUTH,
         CHANNEL;
 
-        /** As ACL LOG shows it. */
+        /** The name shown by ACL LOG. */
         public String shown() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Of two selectors' denials the one to tell of. */
+    /** Returns the one of two selectors' denials that is reported. */
     Denial orWorse(Denial other) {
         int order = other.reason.compareTo(reason);
         return order > 0 || order == 0 && other.at > at ? other : this;
     }
 
-    /** The error for whoever is denied, without NOPERM. */
+    /** The error for the denied client, without NOPERM. */
     public String message(String user, String command) {
         return switch (reason) {
             case COMMAND -> "User " + user + " has no permissions to run the '" + command + "' command";
@@ -37,7 +37,7 @@ public record Denial(Reason reason, int at) {
         };
     }
 
-    /** The error for who may know which key or channel it was: the answer to ACL DRYRUN. */
+    /** The error that also names the key or channel: the reply of ACL DRYRUN. */
     public String fullMessage(String user, String command, String argument) {
         return switch (reason) {
             case COMMAND -> message(user, command);
@@ -47,7 +47,7 @@ public record Denial(Reason reason, int at) {
         };
     }
 
-    /** What EXEC answers for a command that was allowed when it was queued. */
+    /** The error that EXEC returns for a command that was allowed when it was queued. */
     public String atExec() {
         return "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "
                 + "This command is no longer allowed for the following reason: " + switch (reason) {

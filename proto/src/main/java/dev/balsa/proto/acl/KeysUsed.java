@@ -7,7 +7,7 @@ import dev.balsa.proto.command.KeySpec;
 import dev.balsa.proto.resp.Args;
 import java.util.Arrays;
 
-/** The keys of one request and what it does with each. For one request; owned by one thread. */
+/** The keys of one request and the access that it needs to each. Used for one request; owned by one thread. */
 final class KeysUsed {
     private int[] positions = new int[8];
     private int[] accesses = new int[8];
@@ -15,7 +15,7 @@ final class KeysUsed {
     private int access;
     private final KeySink sink = this::add;
 
-    /** Finds the keys, once; none if the arguments do not fit the command, which then complains itself. */
+    /** Finds the keys on the first call. Finds none if the arguments are invalid; the command reports that error. */
     void find(CommandSpec spec, Args args) {
         if (count >= 0) {
             return;
@@ -46,7 +46,7 @@ final class KeysUsed {
         return positions[i];
     }
 
-    /** What is done with the {@code i}-th key; 0: only looked at whether it is there, and the like. */
+    /** The access needed for the {@code i}-th key; 0 if only its existence or other metadata is read. */
     int access(int i) {
         return accesses[i];
     }
@@ -61,7 +61,7 @@ final class KeysUsed {
         return (reads ? Pattern.READ : 0) | (writes ? Pattern.WRITE : 0);
     }
 
-    /** Commands whose options say whether they read. */
+    /** Returns the access of a command whose options determine whether it reads. */
     private static int variable(String command, Args args) {
         return switch (command) {
             case "set" -> {
@@ -74,7 +74,7 @@ final class KeysUsed {
             case "bitfield" -> {
                 boolean onlyReads = true;
                 for (int i = 2; i < args.count(); i += 3) {
-                    // GET takes two words, the others three; OVERFLOW takes one and changes nothing by itself.
+                    // GET takes two arguments, the others three; OVERFLOW takes one and does not write.
                     if (args.is(i, "GET") || args.is(i, "OVERFLOW")) {
                         i -= args.is(i, "GET") ? 0 : 1;
                     } else {

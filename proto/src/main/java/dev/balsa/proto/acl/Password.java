@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Passwords as they are kept: SHA-256 in 64 hex digits. Pure functions. */
+/** Stored passwords: SHA-256 hashes in 64 hex digits. Pure functions. */
 public final class Password {
     private static final int DIGITS = 64;
 
@@ -23,7 +23,7 @@ public final class Password {
         return text.length() == DIGITS && text.chars().allMatch(c -> c >= '0' && c <= '9' || c >= 'a' && c <= 'f');
     }
 
-    /** Takes as long whatever the difference is. */
+    /** Compares in constant time. */
     static boolean same(String hash, String other) {
         return MessageDigest.isEqual(
                 hash.getBytes(StandardCharsets.US_ASCII), other.getBytes(StandardCharsets.US_ASCII));

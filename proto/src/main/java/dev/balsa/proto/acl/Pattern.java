@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A key or channel pattern of a selector. Texts are one char a byte (ISO 8859-1). Immutable. */
+/** A key or channel pattern of a selector. Strings have one char per byte (ISO 8859-1). Immutable. */
 final class Pattern {
     static final int READ = 1;
     static final int WRITE = 2;
@@ -21,7 +21,7 @@ final class Pattern {
         this.access = access;
     }
 
-    /** What a key under the pattern may be used for; of channels {@link #BOTH}. */
+    /** The access allowed to matching keys; {@link #BOTH} for channels. */
     int access() {
         return access;
     }
@@ -39,12 +39,12 @@ final class Pattern {
         return Glob.matches(text, 0, text.length, name, 0, name.length);
     }
 
-    /** Whether the name is this pattern, letter by letter. */
+    /** Returns whether the name equals this pattern literally. */
     boolean is(byte[] name) {
         return Arrays.equals(text, name);
     }
 
-    /** Whether the argument is this pattern, letter by letter. */
+    /** Returns whether the argument equals this pattern literally. */
     boolean is(Args args, int i) {
         int from = args.offset(i);
         return Arrays.equals(text, 0, text.length, args.array(), from, from + args.length(i));
@@ -54,7 +54,7 @@ final class Pattern {
         return new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    /** As a rule for keys. */
+    /** Formats the pattern as a key rule. */
     String shown() {
         String prefix = switch (access) {
             case READ -> "%R~";
@@ -64,7 +64,7 @@ final class Pattern {
         return prefix + shownText();
     }
 
-    /** Adds the pattern to the list; one that is there already gets the further access. */
+    /** Adds the pattern to the list, or adds its access to an existing entry with the same text. */
     static void add(List<Pattern> list, Pattern added) {
         for (int i = 0; i < list.size(); i++) {
             Pattern there = list.get(i);

@@ -1,6 +1,6 @@
 package dev.balsa.proto.acl;
 
-/** What is wrong with a rule, with Redis' texts. */
+/** The errors in an ACL rule, with Redis' texts. */
 public enum RuleError {
     UNKNOWN("Unknown command or category name in ACL"),
     SYNTAX("Syntax error"),
@@ -18,7 +18,7 @@ public enum RuleError {
         this.text = text;
     }
 
-    /** As ACL SETUSER shows it. */
+    /** The text shown by ACL SETUSER. */
     public String text() {
         return text;
     }

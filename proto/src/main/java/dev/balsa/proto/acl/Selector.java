@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One set of permissions: commands, keys and channels that may be used together. A user has a root selector and may
- * have more; what any of them allows is allowed. Immutable.
+ * have more; a request is allowed if any selector allows it. Immutable.
  *
  * @param commands by {@link CommandEntry#index}
- * @param firstArguments of commands that are denied but for these first arguments, in lower case; by index
- * @param startsWithAll whether commands that come later are allowed: the rules begin with +@all
- * @param everyCommand whether {@code commands} need not be looked at
- * @param commandRules after the first, such as {@code +@read}, in the order in which they were given
+ * @param firstArguments the allowed first arguments of otherwise denied commands, in lower case; by index
+ * @param startsWithAll whether the rules begin with +@all, which also allows commands that are added later
+ * @param everyCommand whether all commands are allowed, so that {@code commands} need not be checked
+ * @param commandRules the rules after the first, such as {@code +@read}, in the order in which they were given
  */
 record Selector(
         BitSet commands,
@@ -44,7 +44,7 @@ record Selector(
         return everyCommand && allKeys && allChannels;
     }
 
-    /** Null if the request is allowed. */
+    /** Returns the denial, or null if the request is allowed. */
     @Nullable Denial check(CommandEntry entry, Args args, KeysUsed used) {
         if (!everyCommand && !entry.spec().has(CommandFlag.NO_AUTH) && !allows(entry, args)) {
             return COMMAND_DENIED;
@@ -109,13 +109,13 @@ record Selector(
         return false;
     }
 
-    /** Whether every key may be read: what SORT's BY and GET lead to cannot be told beforehand. */
+    /** Returns whether every key may be read. SORT's BY and GET need this, as their keys are unknown in advance. */
     boolean readsEveryKey() {
         return allKeys || keys.stream().anyMatch(
                 key -> (key.access() & Pattern.READ) != 0 && key.shownText().equals("*"));
     }
 
-    /** The command rules from the first one on, as ACL GETUSER shows them. */
+    /** All command rules, including the first, as ACL GETUSER shows them. */
     String shownCommands() {
         String first = startsWithAll ? "+@all" : "-@all";
         return commandRules.isEmpty() ? first : first + " " + String.join(" ", commandRules);
@@ -136,7 +136,7 @@ record Selector(
         return text.toString();
     }
 
-    /** All rules, as in ACL LIST; applied to a new selector they make this one. */
+    /** All rules, as in ACL LIST. Applying them to a new selector reproduces this one. */
     String shown() {
         StringBuilder text = new StringBuilder();
         if (allKeys || !keys.isEmpty()) {

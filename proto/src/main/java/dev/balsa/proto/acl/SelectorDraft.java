@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A selector while rules are applied to it. Owned by one thread. */
+/** A mutable selector to which rules are applied. Owned by one thread. */
 final class SelectorDraft {
     private final CommandIndex index;
     private final BitSet commands = new BitSet();
@@ -24,12 +24,12 @@ final class SelectorDraft {
     private boolean allKeys;
     private boolean allChannels;
 
-    /** One that allows nothing. */
+    /** Creates a draft that allows nothing. */
     SelectorDraft(CommandIndex index) {
         this.index = index;
     }
 
-    /** One that goes on from another, whose commands are of the same index. */
+    /** Creates a draft from a selector that uses the same command index. */
     SelectorDraft(CommandIndex index, Selector from) {
         this(index);
         commands.or(from.commands());
@@ -48,7 +48,7 @@ final class SelectorDraft {
                 allKeys, keys, allChannels, channels);
     }
 
-    /** Applies a rule; null, or what is wrong with it: then nothing has changed. */
+    /** Applies a rule. Returns null on success; otherwise returns the error and changes nothing. */
     @Nullable RuleError apply(String rule) {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*" -> keys(true);
@@ -143,7 +143,7 @@ final class SelectorDraft {
         return null;
     }
 
-    /** Whether it has what C calls a space, or a zero byte: such a name cannot be written down as a rule. */
+    /** Returns whether the text contains C whitespace or a zero byte, which a rule cannot represent. */
     static boolean hasSpaces(String text) {
         return text.chars().anyMatch(c -> c == ' ' || c >= '\t' && c <= '\r' || c == 0);
     }
@@ -173,7 +173,7 @@ final class SelectorDraft {
         if (word.isEmpty()) {
             return RuleError.SYNTAX;
         }
-        // To Redis DEBUG is one command whose first argument says what it does: it takes any.
+        // Redis treats DEBUG as a single command, so any first argument is accepted.
         if (!container.spec().subcommands().isEmpty() && (!container.debug() || index.find(name) != null)) {
             return command(name, true);
         }
@@ -215,7 +215,7 @@ final class SelectorDraft {
         everyCommand &= allow;
     }
 
-    /** Notes a rule in the place of those that it replaces: about the same, or about its subcommands. */
+    /** Records a rule and removes those that it supersedes: rules for the same name or its subcommands. */
     private void note(String name, boolean allow) {
         String lower = name.toLowerCase(Locale.ROOT);
         commandRules.removeIf(rule -> rule.startsWith(lower, 1)

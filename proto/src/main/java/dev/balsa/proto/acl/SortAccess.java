@@ -4,11 +4,11 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import org.jspecify.annotations.Nullable;
 
-/** SORT's BY and GET lead to keys that nobody can tell from the request. Stateless. */
+/** The ACL check for SORT's BY and GET, whose keys cannot be derived from the request. Stateless. */
 public final class SortAccess {
     private SortAccess() {}
 
-    /** The error line if the user may not run the request for that reason; null if it may. */
+    /** Returns the error line if the user lacks permission for the request's patterns, otherwise null. */
     public static @Nullable String denied(User user, CommandEntry entry, Args args) {
         if (!entry.name().equals("sort") && !entry.name().equals("sort_ro")) {
             return null;

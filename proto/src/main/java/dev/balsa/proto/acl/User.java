@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as the rules made it. Immutable.
+ * An ACL user. Immutable.
  *
- * @param name one char a byte (ISO 8859-1), without spaces
- * @param enabled whether it may log in
- * @param noPassword whether every password is right
- * @param sanitize whether payloads of RESTORE are to be checked in depth; here they always are
- * @param passwords hashes, as {@link Password} makes them
+ * @param name one char per byte (ISO 8859-1), without spaces
+ * @param enabled whether the user may log in
+ * @param noPassword whether any password is accepted
+ * @param sanitize whether deep validation of RESTORE payloads is requested; Balsa always validates them
+ * @param passwords hashes produced by {@link Password}
  * @param selectors the first one is the root selector
  */
 public record User(
@@ -25,7 +25,7 @@ public record User(
         List<String> passwords,
         List<Selector> selectors,
         boolean unrestricted) {
-    /** The user of connections that say nothing. */
+    /** The user of connections that have not authenticated. */
     public static final String DEFAULT = "default";
 
     public User {
@@ -33,18 +33,18 @@ public record User(
         selectors = List.copyOf(selectors);
     }
 
-    /** A new user without rules, who may nothing. */
+    /** Creates a user without rules, which may run no command. */
     static User create(String name, CommandIndex index, boolean allChannels) {
         return new UserDraft(name, index, allChannels).toUser();
     }
 
-    /** Whether every command, key and channel is allowed, so that nothing needs to be checked. */
+    /** True if every command, key and channel is allowed, so that no check is needed. */
     @Override
     public boolean unrestricted() {
         return unrestricted;
     }
 
-    /** Null if the user may run the request. */
+    /** Returns the denial, or null if the user may run the request. */
     public @Nullable Denial check(CommandEntry entry, Args args) {
         if (unrestricted) {
             return null;
@@ -61,7 +61,7 @@ public record User(
         return worst;
     }
 
-    /** Whether a selector allows the command with the keys it names and beyond them to read all keys. */
+    /** Returns whether one selector allows both the command with its named keys and reading all keys. */
     public boolean readsEveryKey(CommandEntry entry, Args args) {
         KeysUsed used = new KeysUsed();
         for (Selector selector : selectors) {
@@ -72,7 +72,7 @@ public record User(
         return false;
     }
 
-    /** Whether the user may listen to the channel, or to the pattern letter by letter. */
+    /** Returns whether the user may subscribe to the channel, or to the pattern, which is compared literally. */
     public boolean allowsChannel(byte[] channel, boolean pattern) {
         for (Selector selector : selectors) {
             if (selector.allChannels()) {
@@ -99,7 +99,7 @@ public record User(
         return right;
     }
 
-    /** The rules that make this user, separated by spaces, as ACL LIST shows them after the name. */
+    /** The rules that define this user, separated by spaces, as ACL LIST shows them after the name. */
     public String rules() {
         List<String> words = new ArrayList<>(flags());
         passwords.forEach(hash -> words.add("#" + hash));
@@ -110,7 +110,7 @@ public record User(
         return String.join(" ", words);
     }
 
-    /** What it may do, without who it is: for {@link #ofRights}. */
+    /** The user's permissions without its name and credentials, for {@link #ofRights}. */
     public String rights() {
         StringBuilder text = new StringBuilder(selectors.getFirst().shown());
         for (Selector selector : selectors.subList(1, selectors.size())) {
@@ -119,7 +119,7 @@ public record User(
         return text.toString();
     }
 
-    /** A user who may do what {@link #rights} said; nothing if it cannot be read. */
+    /** Returns a user with the permissions from {@link #rights}, or without permissions if they cannot be parsed. */
     public static User ofRights(String name, String rights, CommandIndex index) {
         UserDraft draft = new UserDraft(name, index, false);
         List<String> rules = UserDraft.merge(List.of(rights.split(" ", -1)));
@@ -129,7 +129,7 @@ public record User(
         return draft.toUser();
     }
 
-    /** As ACL GETUSER shows them. */
+    /** The flags as ACL GETUSER shows them. */
     public List<String> flags() {
         List<String> flags = new ArrayList<>();
         flags.add(enabled ? "on" : "off");
@@ -147,10 +147,10 @@ public record User(
                 .toList();
     }
 
-    /** A selector for people. */
+    /** A selector in human-readable form. */
     public record Shown(String commands, String keys, String channels) {}
 
-    /** Without password hashes: records end up in logs. */
+    /** Omits the password hashes, because records end up in logs. */
     @Override
     public String toString() {
         return "User[" + name + "]";

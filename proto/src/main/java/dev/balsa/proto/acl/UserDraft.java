@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A user while rules are applied to it, those of ACL SETUSER and of {@code user} lines. Owned by one thread. */
+/** A mutable user to which the rules of ACL SETUSER or of a {@code user} line are applied. Owned by one thread. */
 public final class UserDraft {
     private final String name;
     private final CommandIndex index;
@@ -18,7 +18,7 @@ public final class UserDraft {
     private boolean noPassword;
     private boolean sanitize = true;
 
-    /** @param allChannels what a new user may ({@code acl-pubsub-default}) */
+    /** @param allChannels whether a new user may access all channels ({@code acl-pubsub-default}) */
     public UserDraft(String name, CommandIndex index, boolean allChannels) {
         this.name = name;
         this.index = index;
@@ -26,7 +26,7 @@ public final class UserDraft {
         selectors.add(newSelector());
     }
 
-    /** Goes on from a user whose commands are of the same index. */
+    /** Creates a draft from a user that uses the same command index. */
     public UserDraft(User from, CommandIndex index, boolean allChannels) {
         this(from.name(), index, allChannels);
         selectors.clear();
@@ -37,7 +37,7 @@ public final class UserDraft {
         sanitize = from.sanitize();
     }
 
-    /** Whether a user may have that name: one with spaces cannot be written down. */
+    /** Returns whether the text is a valid user name. A name with spaces cannot be serialized. */
     public static boolean isName(String text) {
         return !SelectorDraft.hasSpaces(text);
     }
@@ -56,7 +56,7 @@ public final class UserDraft {
                 done.stream().anyMatch(Selector::allowsEverything));
     }
 
-    /** Applies a rule; null, or what is wrong with it. */
+    /** Applies a rule. Returns null on success, otherwise the error. */
     public @Nullable RuleError apply(String rule) {
         if (rule.isEmpty()) {
             return null;
@@ -130,16 +130,16 @@ public final class UserDraft {
     }
 
     /**
-     * Puts selectors together that were given as several words, such as {@code (~a*} and {@code +get)}.
+     * Joins selectors that were given as several words, such as {@code (~a*} and {@code +get)}.
      *
-     * @return null if a parenthesis is not closed: then {@link #unclosed} tells which
+     * @return null if a parenthesis is not closed; {@link #unclosed} then identifies it
      */
     public static @Nullable List<String> merge(List<String> words) {
         List<String> merged = new ArrayList<>();
         StringBuilder open = null;
         for (String word : words) {
             if (word.startsWith("(") && !word.endsWith(")")) {
-                // As Redis: one that is open already is forgotten.
+                // As in Redis, a selector that is still open is discarded.
                 open = new StringBuilder(word);
             } else if (open != null) {
                 open.append(' ').append(word);

@@ -1,6 +1,6 @@
 /**
- * What a user may do, by the rules of Redis' ACL. Replicas ask it, too, for the commands of scripts: the same rules
- * must mean the same on each of them.
+ * User permissions according to Redis' ACL rules. Replicas also evaluate them for the commands of scripts, so the same
+ * rules must give the same result on every replica.
  */
 @NullMarked
 package dev.balsa.proto.acl;

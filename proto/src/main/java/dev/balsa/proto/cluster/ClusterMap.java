@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which nodes there are and which group serves which slots. Immutable. */
+/** The nodes of a cluster and the assignment of slots to groups. Immutable. */
 public final class ClusterMap {
-    /** No nodes, no groups: what is known before anything is known. */
+    /** The initial map, without nodes or groups. */
     public static final ClusterMap EMPTY = new ClusterMap(0, List.of(), List.of());
 
     private static final short NONE = -1;
@@ -27,11 +27,11 @@ public final class ClusterMap {
     private final short[] groupOfSlot = new short[Slots.COUNT];
 
     /**
-     * Checks and keeps a map.
+     * Validates and creates a map.
      *
-     * @param epoch a higher one replaces a lower one
-     * @throws IllegalArgumentException if a slot has two groups, an id stands twice, a member is no node, or a port is
-     *     out of range
+     * @param epoch a map with a higher epoch replaces one with a lower epoch
+     * @throws IllegalArgumentException if a slot has two groups, an id is duplicated, a member is not a node, or a port
+     *     is out of range
      */
     public ClusterMap(long epoch, List<Node> nodes, List<Group> groups) {
         this.epoch = epoch;
@@ -103,7 +103,7 @@ public final class ClusterMap {
         return null;
     }
 
-    /** The same with this node: in the place of the one with its id, or as a new member of every group. */
+    /** Returns a copy in which this node replaces the one with its id, or is added as a member of every group. */
     public ClusterMap with(Node node) {
         if (node(node.id()) != null) {
             return new ClusterMap(
@@ -115,7 +115,7 @@ public final class ClusterMap {
                 .toList());
     }
 
-    /** The same without the node of that id, in no group. */
+    /** Returns a copy with the node of that id removed from the node list and from every group. */
     public ClusterMap without(String id) {
         return new ClusterMap(epoch, nodes.stream().filter(node -> !node.id().equals(id)).toList(), groups.stream()
                 .map(group -> new Group(group.id(), group.slots(),
@@ -123,13 +123,13 @@ public final class ClusterMap {
                 .toList());
     }
 
-    /** The same where a group has these slots, too, and no other group has one of them. */
+    /** Returns a copy in which these slots are added to a group and removed from all other groups. */
     public ClusterMap withSlots(int group, BitSet slots) {
         return new ClusterMap(epoch, nodes, groups.stream()
                 .map(each -> {
                     BitSet left = each.slotSet();
                     if (each.id() == group) {
-                        // What it has given away stays until another group claims it: no slot is nobody's.
+                        // Slots that the group gave up stay until another group claims them, so no slot is unowned.
                         left.or(slots);
                     } else {
                         left.andNot(slots);
@@ -139,7 +139,7 @@ public final class ClusterMap {
                 .toList());
     }
 
-    /** Slots as they stand in a map. */
+    /** Converts a set of slots to the ranges that a map stores. */
     public static List<SlotRange> ranges(BitSet slots) {
         List<SlotRange> ranges = new ArrayList<>();
         for (int first = slots.nextSetBit(0); first >= 0; ) {
@@ -150,7 +150,7 @@ public final class ClusterMap {
         return ranges;
     }
 
-    /** The same as the one that follows it. */
+    /** Returns a copy with the next epoch. */
     public ClusterMap next() {
         return new ClusterMap(epoch + 1, nodes, groups);
     }
@@ -196,9 +196,9 @@ public final class ClusterMap {
      * One process.
      *
      * @param id 40 hex digits
-     * @param host name or address that others reach it at
-     * @param port for plain clients, 0 = none
-     * @param clusterPort for cluster-aware clients, proxies and other nodes' fronts
+     * @param host the name or address at which other processes reach it
+     * @param port for non-cluster clients, 0 = none
+     * @param clusterPort for cluster-aware clients, proxies and the frontends of other nodes
      * @param raftPort for replication
      */
     public record Node(String id, String host, int port, int clusterPort, int raftPort) {
@@ -210,12 +210,12 @@ public final class ClusterMap {
             checkPort(id, "raft port", raftPort);
         }
 
-        /** Where other replicas reach those of this node. */
+        /** The address at which other replicas reach this node's replicas. */
         public String raftAddress() {
             return host + ":" + raftPort;
         }
 
-        /** Where cluster-aware clients, proxies and other nodes reach it. */
+        /** The address at which cluster-aware clients, proxies and other nodes reach this node. */
         public String clusterAddress() {
             return host + ":" + clusterPort;
         }
@@ -237,7 +237,7 @@ public final class ClusterMap {
             members = List.copyOf(members);
         }
 
-        /** Its slots, to be changed by who asks. */
+        /** Returns the slots as a new set that the caller may modify. */
         public BitSet slotSet() {
             BitSet all = new BitSet(Slots.COUNT);
             slots.forEach(range -> all.set(range.first(), range.last() + 1));

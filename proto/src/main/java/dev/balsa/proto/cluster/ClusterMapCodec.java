@@ -9,7 +9,7 @@ import dev.balsa.proto.slot.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The cluster map as protobuf bytes ({@code ClusterMapMessage} of control.proto). Thread-safe: keeps nothing. */
+/** The cluster map as protobuf bytes ({@code ClusterMapMessage} of control.proto). Stateless and thread-safe. */
 public final class ClusterMapCodec {
     private ClusterMapCodec() {}
 
@@ -35,9 +35,9 @@ public final class ClusterMapCodec {
     }
 
     /**
-     * The map that {@code bytes} hold.
+     * Decodes a map.
      *
-     * @throws IllegalArgumentException if they hold none, or one that {@link ClusterMap} refuses
+     * @throws IllegalArgumentException if the bytes are not a map, or {@link ClusterMap} rejects it
      */
     public static ClusterMap decode(byte[] bytes) {
         ClusterMapMessage message;

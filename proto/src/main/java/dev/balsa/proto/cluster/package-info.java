@@ -1,4 +1,4 @@
-/** Which nodes there are and which group serves which slots. */
+/** The nodes of a cluster and the assignment of slots to groups. */
 @NullMarked
 package dev.balsa.proto.cluster;
 

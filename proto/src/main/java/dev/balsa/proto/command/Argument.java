@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An argument of a command, as COMMAND DOCS tells of it. Immutable.
+ * An argument of a command, as COMMAND DOCS describes it. Immutable.
  *
- * @param name as in a syntax, e.g. {@code seconds}
- * @param keySpec which of the command's key specifications finds it, -1 = it is no key
- * @param token the word that stands before it, or that it is; empty = none
- * @param since the version of Redis that brought it; empty = that of the command
- * @param optional whether it may be left out
- * @param multiple whether there may be several
- * @param multipleToken whether each of several has the token before it
- * @param arguments of a block, or the choices of a oneof
+ * @param name as in the command's syntax, e.g. {@code seconds}
+ * @param keySpec index of the key specification that finds it, -1 = not a key
+ * @param token the keyword that precedes the argument or is the argument; empty = none
+ * @param since the Redis version that introduced it; empty = that of the command
+ * @param optional whether it may be omitted
+ * @param multiple whether it may be repeated
+ * @param multipleToken whether the token precedes each repetition
+ * @param arguments the members of a block, or the choices of a oneof
  */
 public record Argument(
         String name,
@@ -29,7 +29,7 @@ public record Argument(
         arguments = List.copyOf(arguments);
     }
 
-    /** What an argument is; the names in lower case with hyphens are those of COMMAND DOCS. */
+    /** The type of an argument. COMMAND DOCS uses these names in lower case with hyphens. */
     public enum Type {
         STRING,
         INTEGER,
@@ -41,7 +41,7 @@ public record Argument(
         ONEOF,
         BLOCK;
 
-        /** As COMMAND DOCS shows it. */
+        /** The name shown by COMMAND DOCS. */
         public String shown() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

@@ -3,35 +3,35 @@ package dev.balsa.proto.command;
 import dev.balsa.proto.internal.InternalCommand;
 
 /**
- * A command, and who serves it: what a frontend asks for each request is found out once. Immutable.
+ * A command and its routing properties, precomputed because a frontend needs them for each request. Immutable.
  *
  * @param index dense, for tables of counters
- * @param singleKeyAt index of the only key, if the command has exactly one at a fixed place; otherwise 0
- * @param debug whether it is DEBUG or one of its subcommands, which {@code enable-debug-command} rules
- * @param runsScript whether it runs a script or a function, whose commands nobody knows beforehand
+ * @param singleKeyAt index of the only key, if the command has exactly one at a fixed position; otherwise 0
+ * @param debug whether it is DEBUG or one of its subcommands, which {@code enable-debug-command} controls
+ * @param runsScript whether it runs a script or a function, whose commands are unknown in advance
  */
 public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKeyAt, boolean debug, boolean runsScript) {
-    /** Who serves a command. */
+    /** The component that serves a command. */
     public enum Kind {
         /** The frontend itself. */
         SESSION,
-        /** The frontend, which has the cluster agree on it. */
+        /** The frontend, which replicates the change to the cluster. */
         USERS,
-        /** The frontend, which queues commands and sends them to their group as one. */
+        /** The frontend, which queues commands and sends them to their group as one request. */
         TRANSACTION,
-        /** The frontend, which knows who listens to channels. */
+        /** The frontend, which tracks channel subscriptions. */
         PUBSUB,
         /** The group of its keys. */
         KEYED,
-        /** The group of its keys, or, if they belong to several groups, each its part. */
+        /** The group of its keys; with keys in several groups, each group executes its part. */
         SPLIT,
-        /** Every group; the frontend merges. */
+        /** Every group; the frontend merges the replies. */
         ALL_GROUPS,
-        /** Any group: all would answer the same. */
+        /** Any group, since all would give the same reply. */
         ANY_GROUP,
         /** The only group; refused if there are several. */
         ONLY_GROUP,
-        /** The process' administration. */
+        /** The administrative backend of the process. */
         ADMIN
     }
 
@@ -39,7 +39,7 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         return spec.name();
     }
 
-    /** Whether it has to be treated like a write: everything that does not say that it only reads. */
+    /** True if the command must be treated as a write, which applies to every command not flagged read-only. */
     public boolean writes() {
         return !spec.isReadOnly();
     }
@@ -49,12 +49,12 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         return new CommandEntry(spec, kindOf(spec), index, singleKeyAt(spec), debug, runsScript(spec));
     }
 
-    /** Sent as another command, counted as this one. */
+    /** Returns an entry that is sent as another command but counted as this one. */
     public CommandEntry as(CommandSpec other) {
         return new CommandEntry(other, kind, index, singleKeyAt, debug, runsScript);
     }
 
-    /** Of what scripts may not call, only scripts and functions have keys that are counted. */
+    /** Of the commands that scripts may not call, only script and function calls have a key count argument. */
     private static boolean runsScript(CommandSpec spec) {
         return spec.has(CommandFlag.NOSCRIPT) && spec.has(CommandFlag.MOVABLEKEYS)
                 && !InternalCommand.isInternal(spec.name());
@@ -84,7 +84,9 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         };
     }
 
-    /** Every group has all functions and all scripts that were loaded; what was evaluated, or runs, is with some. */
+    /**
+     * Every group has all functions and loaded scripts; scripts cached by EVAL, or running, are in only some groups.
+     */
     private static Kind kindOfScripts(String name) {
         return switch (name) {
             case "script|exists", "script|flush", "script|kill", "script|load", "script|show", "function|delete",
@@ -118,13 +120,13 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         };
     }
 
-    /** The same hint tells clients of a Redis cluster to split a request. What is atomic (MSETNX) is not split. */
+    /** The same tip makes Redis Cluster clients split a request. Atomic commands (MSETNX) are not split. */
     private static Kind kindOfKeyed(CommandSpec spec) {
         boolean splits = spec.tip("request_policy").equals("multi_shard");
         return splits && !spec.tip("response_policy").equals("agg_min") ? Kind.SPLIT : Kind.KEYED;
     }
 
-    /** Of commands on the whole keyspace, hints name those that ask all of its parts. */
+    /** Among keyspace commands without keys, a request policy marks those that must go to every group. */
     private static Kind kindOfKeyless(CommandSpec spec) {
         boolean all = spec.categories().contains("keyspace") && !spec.tip("request_policy").isEmpty();
         return all ? Kind.ALL_GROUPS : Kind.ADMIN;

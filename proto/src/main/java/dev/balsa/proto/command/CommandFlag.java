@@ -32,7 +32,7 @@ public enum CommandFlag {
         return 1L << ordinal();
     }
 
-    /** As COMMAND INFO shows it. */
+    /** The name shown by COMMAND INFO. */
     public String shown() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that a frontend knows. Immutable. */
+/** The commands that a frontend supports. Immutable. */
 public final class CommandIndex {
     private final SpecTable table;
     private final List<CommandEntry> entries = new ArrayList<>();
@@ -49,8 +49,8 @@ public final class CommandIndex {
     }
 
     /**
-     * The command that the request names: for a container with a second argument its subcommand. Null if there is none;
-     * then {@link #container} tells which half is unknown.
+     * Returns the command that the request names, or the subcommand of a container with a second argument. Returns null
+     * if there is none; {@link #container} then shows whether the command or the subcommand is unknown.
      */
     public @Nullable CommandEntry find(Args args) {
         int at = table.indexOf(args);
@@ -70,7 +70,7 @@ public final class CommandIndex {
         return null;
     }
 
-    /** The command of that name, whatever its case; a subcommand is {@code container|sub}. */
+    /** Looks up a command by name, ignoring case; a subcommand is {@code container|sub}. */
     public @Nullable CommandEntry find(String name) {
         return byName.get(name.toLowerCase(Locale.ROOT));
     }

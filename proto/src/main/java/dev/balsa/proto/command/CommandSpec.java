@@ -5,17 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a command without running it. Immutable.
+ * The static metadata of a command. Immutable.
  *
  * @param name lower case; a subcommand is {@code container|sub}
- * @param arity number of arguments with the name; negative: at least that many
+ * @param arity number of arguments including the name; negative: at least that many
  * @param flagBits union of {@link CommandFlag#bit()}
  * @param firstKey index of the first key, 0 = none (or only by {@code keySpecs})
  * @param lastKey index of the last key, negative counts from the end
  * @param keyStep distance between keys
- * @param keySpecs where the keys are, in full
+ * @param keySpecs the complete key specifications
  * @param categories ACL categories without the at sign, e.g. {@code write string slow}
- * @param subcommands empty for a command that is no container
+ * @param subcommands empty unless the command is a container
  * @param doc for COMMAND DOCS
  * @param tips hints for clients and proxies, e.g. {@code request_policy:all_shards}
  */
@@ -38,7 +38,7 @@ public record CommandSpec(
         tips = List.copyOf(tips);
     }
 
-    /** Without tips. */
+    /** Creates a spec without tips. */
     public CommandSpec(
             String name,
             int arity,
@@ -54,13 +54,13 @@ public record CommandSpec(
     }
 
     /**
-     * What people want to know.
+     * The documentation of a command.
      *
      * @param group as Redis names it, e.g. {@code string}
-     * @param since the version of Redis that brought it
+     * @param since the Redis version that introduced it
      * @param deprecation null for a command that is not deprecated
      * @param internal whether COMMAND DOCS marks it as a system command
-     * @param arguments in their order; empty for a command that has none, or of which they are not told
+     * @param arguments in order; empty if the command has none or they are undocumented
      */
     public record Doc(
             String summary,
@@ -76,21 +76,21 @@ public record CommandSpec(
             arguments = List.copyOf(arguments);
         }
 
-        /** Neither deprecated nor internal, and without arguments. */
+        /** Creates the documentation of a command that is neither deprecated nor internal, without arguments. */
         public Doc(String summary, String since, String group, String complexity) {
             this(summary, since, group, complexity, null, false, List.of());
         }
     }
 
     /**
-     * A command that clients should no longer use.
+     * The deprecation notice of a command.
      *
-     * @param since the version of Redis that said so
-     * @param replacedBy what to use instead
+     * @param since the Redis version that deprecated it
+     * @param replacedBy the recommended replacement
      */
     public record Deprecation(String since, String replacedBy) {}
 
-    /** What a hint says, e.g. {@code all_shards} for {@code request_policy}; empty if there is none. */
+    /** Returns the value of a tip, e.g. {@code all_shards} for {@code request_policy}; empty if there is none. */
     public String tip(String about) {
         for (String tip : tips) {
             if (tip.startsWith(about) && tip.indexOf(':') == about.length()) {
@@ -104,7 +104,7 @@ public record CommandSpec(
         return (flagBits & flag.bit()) != 0;
     }
 
-    /** Whether it changes state, so that it goes through the log: scripts may do that too. */
+    /** Returns whether the command may change state and therefore goes through the log. This includes scripts. */
     public boolean isWrite() {
         return has(CommandFlag.WRITE) || has(CommandFlag.MAY_REPLICATE) && !isReadOnly();
     }
@@ -113,12 +113,12 @@ public record CommandSpec(
         return has(CommandFlag.READONLY);
     }
 
-    /** Whether a request may wait until another client does something. */
+    /** Returns whether a request may block, waiting for another client. */
     public boolean mayWait(Args args) {
         return has(CommandFlag.BLOCKING) && (!name.startsWith("xread") || hasBlock(args));
     }
 
-    /** Whether XREAD or XREADGROUP has the option BLOCK; where it does not, waiting is never asked for. */
+    /** Returns whether XREAD or XREADGROUP has the BLOCK option, without which it never blocks. */
     private static boolean hasBlock(Args args) {
         for (int i = 1; i < args.count() && !args.is(i, "STREAMS"); i++) {
             if (args.is(i, "BLOCK")) {
@@ -131,7 +131,7 @@ public record CommandSpec(
         return false;
     }
 
-    /** Whether a request of {@code count} arguments, the name included, fits. */
+    /** Returns whether {@code count} arguments, including the name, satisfy the arity. */
     public boolean accepts(int count) {
         return arity >= 0 ? count == arity : count >= -arity;
     }

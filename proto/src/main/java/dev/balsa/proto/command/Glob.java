@@ -4,23 +4,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Glob patterns as Redis matches them, byte by byte: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]} and a
- * backslash before what is meant literally. Its oddities are kept, because KEYS and SCAN replies depend on them: a
- * class that is not closed ends with the pattern, bytes of a range are compared signed, and a range may be given
- * backwards.
+ * Matches glob patterns byte by byte, as Redis does: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]} and a backslash
+ * before a literal. Redis' quirks are preserved, because KEYS and SCAN replies depend on them: an unclosed class ends
+ * with the pattern, the bytes of a range are compared as signed values, and a range may be reversed.
  *
- * <p>Every element but the star takes exactly one byte, so only the last star seen ever needs to be tried again, one
- * byte further: the cost is bounded by pattern length times text length, whatever the pattern. Pure functions.
+ * <p>Every element except the star consumes exactly one byte, so backtracking only ever retries the last star, one byte
+ * further. The cost is bounded by pattern length times text length for any pattern. Pure functions.
  */
 public final class Glob {
     private Glob() {}
 
-    /** Whether the pattern is only stars, so that it matches every key without looking. */
+    /** Returns whether the pattern is a single star, which matches every key without a comparison. */
     public static boolean matchesEverything(byte[] pattern, int offset, int length) {
         return length == 1 && pattern[offset] == '*';
     }
 
-    /** Whether {@code text[textFrom, textTo)} matches {@code pattern[patternFrom, patternTo)}. */
+    /** Returns whether {@code text[textFrom, textTo)} matches {@code pattern[patternFrom, patternTo)}. */
     public static boolean matches(
             byte[] pattern, int patternFrom, int patternTo, byte[] text, int textFrom, int textTo) {
         int p = patternFrom;
@@ -38,8 +37,7 @@ public final class Glob {
                 continue;
             }
             if (t == textTo) {
-                // Stars behind the last byte match nothing; but a text that was empty from the start meets none (as in
-                // Redis).
+                // Trailing stars match the empty string, unless the whole text is empty (as in Redis).
                 int rest = textFrom == textTo ? p : skipStars(pattern, p, patternTo);
                 return rest == patternTo;
             }
@@ -56,7 +54,7 @@ public final class Glob {
         }
     }
 
-    /** Whether the whole of {@code text} matches, whatever the case of either. */
+    /** Returns whether the whole of {@code text} matches, ignoring case. */
     public static boolean matchesInAnyCase(String pattern, String text) {
         byte[] p = pattern.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
         byte[] t = text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
@@ -71,7 +69,7 @@ public final class Glob {
         return p;
     }
 
-    /** Where the pattern goes on if its element at {@code p} (not a star) matches the byte, else -1. */
+    /** Returns the next pattern position if the element at {@code p} (not a star) matches the byte, otherwise -1. */
     private static int matchOne(byte[] pattern, int p, int to, byte b) {
         return switch (pattern[p]) {
             case '?' -> p + 1;

@@ -7,11 +7,11 @@ import dev.balsa.proto.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a request's keys from its command's spec, as Redis does. Keeps nothing; thread-safe. */
+/** Finds a request's keys from its command's spec, as Redis does. Stateless and thread-safe. */
 public final class KeyPositions {
     /**
-     * The arguments do not fit the spec (a number of keys that is no number or too large, too few arguments): the
-     * command itself will answer with its error.
+     * The arguments do not fit the spec (a key count that is not a number or is too large, or too few arguments). The
+     * command itself reports the error.
      */
     public static final int MALFORMED = -1;
 
@@ -21,21 +21,21 @@ public final class KeyPositions {
     private KeyPositions() {}
 
     /**
-     * Gives {@code sink} the position of each key, in the order of the spec.
+     * Passes the position of each key to {@code sink}, in the order of the spec.
      *
-     * @param spec of the command, or of the subcommand where {@code args} names one
-     * @return the number of keys, or {@link #MALFORMED}; then {@code sink} may have been given some, which mean nothing
+     * @param spec the spec of the command, or of the subcommand if {@code args} names one
+     * @return the number of keys, or {@link #MALFORMED}, in which case any positions passed to {@code sink} are invalid
      */
     public static int find(CommandSpec spec, Args args, KeySink sink) {
         List<KeySpec> keySpecs = spec.keySpecs();
         if (keySpecs.size() > 1 && spec.accepts(args.count())) {
-            // Redis has code of their own for these, too: no specification tells their keys for sure.
+            // Redis also special-cases these commands, because their key specs are not exact.
             switch (spec.name()) {
                 case "sort", "sort_ro" -> {
                     return sort(args, spec.name().equals("sort"), sink);
                 }
                 case "pfmerge" -> {
-                    // Its sources are optional.
+                    // The source keys are optional.
                     return each(1, args.count() - 1, 1, sink);
                 }
                 case "migrate" -> {
@@ -48,7 +48,7 @@ public final class KeyPositions {
         return simple && spec.firstKey() > 0 ? firstLastStep(spec, args, sink) : byKeySpecs(keySpecs, args, sink);
     }
 
-    /** Of several STOREs the last one counts; a word behind BY, GET or LIMIT is none. */
+    /** The last of several STORE options wins; an argument of BY, GET or LIMIT is not an option. */
     private static int sort(Args args, boolean stores, KeySink sink) {
         int storeAt = 0;
         for (int i = 2; i < args.count(); i++) {
@@ -67,7 +67,7 @@ public final class KeyPositions {
         return storeAt > 0 ? 2 : 1;
     }
 
-    /** One key, or, where that is empty, all behind KEYS. */
+    /** Finds the single key or, if that argument is empty, all keys after KEYS. */
     private static int migrate(Args args, KeySink sink) {
         for (int i = 6; i < args.count(); i++) {
             if (args.is(i, "KEYS")) {
@@ -99,7 +99,7 @@ public final class KeyPositions {
         return keys;
     }
 
-    /** As {@link #find(CommandSpec, Args, KeySink)}, for the keys of one specification. */
+    /** Like {@link #find(CommandSpec, Args, KeySink)}, for the keys of one specification. */
     public static int find(KeySpec spec, Args args, KeySink sink) {
         if (spec.find() instanceof Unknown) {
             return 0;
@@ -195,7 +195,7 @@ public final class KeyPositions {
         return keys;
     }
 
-    /** Argument {@code i} as a number that is not negative, or MALFORMED. */
+    /** Parses argument {@code i} as a non-negative number, or returns MALFORMED. */
     private static int number(Args args, int i) {
         int length = args.length(i);
         if (length < 1 || length > DIGITS_MAX) {

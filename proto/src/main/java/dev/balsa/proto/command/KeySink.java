@@ -1,8 +1,8 @@
 package dev.balsa.proto.command;
 
-/** Takes the positions of a request's keys, one by one. */
+/** Receives the positions of a request's keys, one at a time. */
 @FunctionalInterface
 public interface KeySink {
-    /** Argument {@code position} is a key. */
+    /** Reports that argument {@code position} is a key. */
     void key(int position);
 }

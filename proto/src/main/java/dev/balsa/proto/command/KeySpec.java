@@ -3,23 +3,23 @@ package dev.balsa.proto.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a command's keys stand, in the two steps of Redis 7: where to begin, and how to go on from there.
+ * A key specification with the two steps of Redis 7: where the keys begin, and how they are found from there.
  *
- * @param flags of the key, separated by spaces, e.g. {@code RW ACCESS UPDATE}; COMMAND INFO shows all but the words of
- *     two letters in lower case
- * @param keyword begin after this word, searched from {@code begin} on (negative: from the end backwards); null: begin
- *     at argument {@code begin}
- * @param begin index of the argument to begin at, or to begin the search at
- * @param find how the keys are found from the beginning
- * @param notes for people; mostly empty
+ * @param flags the key flags, separated by spaces, e.g. {@code RW ACCESS UPDATE}; COMMAND INFO shows all except the
+ *     two-letter flags in lower case
+ * @param keyword the keys begin after this word, which is searched from {@code begin} on (negative: backwards from the
+ *     end); null if they begin at argument {@code begin}
+ * @param begin index of the argument at which the keys, or the search, begin
+ * @param find how the keys are found from that position
+ * @param notes documentation; usually empty
  */
 public record KeySpec(String flags, @Nullable String keyword, int begin, Find find, String notes) {
-    /** Key positions without notes. */
+    /** Creates a specification without notes. */
     public KeySpec(String flags, @Nullable String keyword, int begin, Find find) {
         this(flags, keyword, begin, find, "");
     }
 
-    /** How keys go on from where they begin. */
+    /** The method of finding the keys from the start position. */
     public sealed interface Find {}
 
     /**
@@ -30,10 +30,10 @@ public record KeySpec(String flags, @Nullable String keyword, int begin, Find fi
      */
     public record Range(int last, int step, int limit) implements Find {}
 
-    /** A count stands at {@code countAt}, the keys from {@code firstAt} on, both relative to the beginning. */
+    /** A key count at {@code countAt} and keys from {@code firstAt} on, both relative to the start position. */
     public record Count(int countAt, int firstAt, int step) implements Find {}
 
-    /** Keys that cannot be told from the arguments' positions, e.g. those that SORT's BY and GET lead to. */
+    /** Keys that cannot be derived from argument positions, e.g. those formed by SORT's BY and GET. */
     public record Unknown() implements Find {}
 
     /** Keys at {@code first} to {@code last} (negative: from the end), every {@code step}-th. */

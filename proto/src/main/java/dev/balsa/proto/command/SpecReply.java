@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command's spec as an element of COMMAND INFO's reply: name, arity, flags, first key, last key, step, categories,
- * tips, key specs, subcommands. A node writes it, and a proxy reads its table from it. No method keeps anything.
+ * tips, key specs, subcommands. A node writes it, and a proxy reads its table from it. Stateless.
  */
 public final class SpecReply {
     private static final int ELEMENTS = 10;
@@ -52,11 +52,10 @@ public final class SpecReply {
     }
 
     /**
-     * The specs that a reply to COMMAND or COMMAND INFO holds, in RESP2 or RESP3. What the reply does not tell (all of
-     * {@link CommandSpec.Doc}) is empty; flags that this program does not know are left out, and so are
-     * unknown commands (nil).
+     * Parses the specs in a reply to COMMAND or COMMAND INFO, in RESP2 or RESP3. Fields that the reply lacks (all of
+     * {@link CommandSpec.Doc}) are empty. Unknown flags and unknown commands (nil) are skipped.
      *
-     * @throws IllegalArgumentException if {@code bytes} are no such reply
+     * @throws IllegalArgumentException if {@code bytes} are not such a reply
      */
     public static List<CommandSpec> read(byte[] bytes) {
         try {

@@ -11,10 +11,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands by name, any case, found without allocating.
+ * A case-insensitive hash table of commands by name. Lookups do not allocate.
  *
- * <p>A name's first and last eight bytes are read as two longs, letters made upper case eight at a time; both together
- * with the length tell names of up to 16 bytes apart exactly, longer ones are compared in full. Immutable.
+ * <p>The first and last eight bytes of a name are read as two longs and converted to upper case eight bytes at a time
+ * (SWAR). Together with the length they identify names of up to 16 bytes exactly; longer names are compared in full.
+ * Immutable.
  */
 public final class SpecTable {
     private static final VarHandle LONG =
@@ -32,7 +33,7 @@ public final class SpecTable {
     private final int mask;
 
     /**
-     * Makes a table of {@code specs}; their order gives {@link #indexOf}.
+     * Creates a table of {@code specs}; their order determines {@link #indexOf}.
      *
      * @throws IllegalArgumentException if two have the same name
      */
@@ -78,12 +79,12 @@ public final class SpecTable {
         return null;
     }
 
-    /** Where the command that argument 0 names stands in {@link #all()}, or -1. */
+    /** The index in {@link #all()} of the command that argument 0 names, or -1. */
     public int indexOf(Args args) {
         return args.count() == 0 ? -1 : indexOf(args.array(), args.offset(0), args.length(0));
     }
 
-    /** Where the command of that name stands in {@link #all()}, or -1. */
+    /** The index in {@link #all()} of the command with that name, or -1. */
     public int indexOf(byte[] array, int offset, int length) {
         if (length == 0 || length > Short.MAX_VALUE) {
             return -1;
@@ -101,7 +102,7 @@ public final class SpecTable {
         return -1;
     }
 
-    /** The subcommand of {@code container} that argument 1 names, any case; null if there is none, or no argument 1. */
+    /** The subcommand of {@code container} that argument 1 names, ignoring case; null if it is unknown or missing. */
     public static @Nullable CommandSpec sub(CommandSpec container, Args args) {
         List<CommandSpec> subs = container.subcommands();
         if (args.count() < 2) {
@@ -118,7 +119,7 @@ public final class SpecTable {
         return null;
     }
 
-    /** As {@link KeyPositions#find}. */
+    /** See {@link KeyPositions#find}. */
     public static int keys(CommandSpec spec, Args args, KeySink sink) {
         return KeyPositions.find(spec, args, sink);
     }
@@ -146,7 +147,7 @@ public final class SpecTable {
         return (int) (mixed >>> 40);
     }
 
-    /** {@code length} (1 to 8) bytes as a long, little endian, zeros above. */
+    /** Reads {@code length} (1 to 8) bytes as a zero-extended little-endian long. */
     private static long read(byte[] array, int offset, int length) {
         if (offset + 8 <= array.length) {
             long bytes = (long) LONG.get(array, offset);

@@ -1,4 +1,4 @@
-/** What is known of a command without running it: name, arity, flags, keys. */
+/** The static metadata of commands: name, arity, flags, keys. */
 @NullMarked
 package dev.balsa.proto.command;
 

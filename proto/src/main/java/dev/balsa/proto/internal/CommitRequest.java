@@ -35,7 +35,7 @@ public final class CommitRequest {
         this.commandAt = commandAt;
     }
 
-    /** Whether the command with this name is a commit message. */
+    /** Returns whether the command with this name is a commit message. */
     public static boolean isOne(String name) {
         return InternalCommand.TXN_COMMIT.is(name) || InternalCommand.TXN_COMMIT_FREE.is(name);
     }
@@ -44,7 +44,7 @@ public final class CommitRequest {
     public record Header(long id, long beganMillis, int protocol, int maxBytes, boolean needsMemory, boolean whole) {
         /**
          * @param keys the remote keys, by participant
-         * @param values as the participants have replied them
+         * @param values the values as returned by the participants
          */
         public List<byte[]> encode(SortedMap<Integer, Set<byte[]>> keys, List<byte[]> values, List<byte[]> command) {
             BitSet wholeGroups = new BitSet();
@@ -83,7 +83,7 @@ public final class CommitRequest {
         return new CommitRequest(args, (int) keys, (int) valuesAt, (int) commandAt);
     }
 
-    /** The most bytes of values that may go from group to group. */
+    /** Returns the maximum number of value bytes that may be transferred between groups. */
     public int mostBytes() {
         return (int) args.number(7);
     }
@@ -107,17 +107,17 @@ public final class CommitRequest {
         return KEYS_AT + i * KEY_WORDS + 1;
     }
 
-    /** Where the values begin. */
+    /** Returns the position of the first value. */
     public int valuesAt() {
         return valuesAt;
     }
 
-    /** Where they end. */
+    /** Returns the position after the last value. */
     public int valuesEnd() {
         return commandAt;
     }
 
-    /** The command. */
+    /** Returns the enclosed command. */
     public Args command() {
         return RequestBytes.slice(args, commandAt, args.count());
     }

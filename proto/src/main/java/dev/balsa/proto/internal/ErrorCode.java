@@ -3,11 +3,11 @@ package dev.balsa.proto.internal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The beginnings of the error replies that another process interprets. The text after them is free. */
+/** The prefixes of the error replies that another process interprets. The text after a prefix may change. */
 public enum ErrorCode {
     /** The group cannot take part in a two-phase commit, and nothing has happened. */
     NO_TRANSACTIONS("NOLOAN"),
-    /** The values of a prepare exceed its limit. The slots are locked all the same. */
+    /** The values of a prepare exceed its limit. The slots are locked nevertheless. */
     TOO_LARGE("TOOLARGE"),
     /** The coordinator group has aborted the transaction. */
     ABORTED("VOID"),
@@ -17,7 +17,7 @@ public enum ErrorCode {
     REPLY_DROPPED("LOST the reply"),
     /** A write may or may not take effect. Only proxies get this reply; a client's connection is closed instead. */
     OUTCOME_UNKNOWN("UNKNOWN The command may or may not take effect"),
-    /** The node is of a release that lacks the message. */
+    /** The node runs a release that does not support the message. */
     UNSUPPORTED("ERR unknown subcommand"),
     TRY_AGAIN("TRYAGAIN");
 

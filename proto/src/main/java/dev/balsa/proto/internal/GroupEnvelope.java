@@ -4,8 +4,8 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 
 /**
- * What fronts put around commands for nodes: {@code BALSA GROUP <id> <command...>} is for one group,
- * {@code BALSA FROM <origin> <command...>} comes from a client that does not want to hear of its own changes.
+ * The envelopes in which frontends wrap commands for nodes. {@code BALSA GROUP <id> <command...>} addresses one group;
+ * {@code BALSA FROM <origin> <command...>} identifies a client that does not want invalidations for its own changes.
  * Stateless.
  */
 public final class GroupEnvelope {
@@ -21,17 +21,17 @@ public final class GroupEnvelope {
         return args.count() > WORDS && InternalCommand.FROM.is(args);
     }
 
-    /** Whose command it is, 0 if nobody can tell. */
+    /** Returns the tracking id of the client that sent the command, or 0 if it is unknown. */
     public static long origin(Args args) {
         return Math.max(0, args.number(2));
     }
 
-    /** The command inside, as a request of its own. */
+    /** Returns the enclosed command as a separate request. */
     public static Args inner(Args args) {
         return RequestBytes.tail(args, WORDS);
     }
 
-    /** The group's id, -1 if it is none. */
+    /** Returns the group id, or -1 if the argument is not a valid id. */
     public static int group(Args args) {
         try {
             return Math.max(-1, Integer.parseInt(args.text(2)));

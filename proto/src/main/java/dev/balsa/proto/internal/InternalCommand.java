@@ -72,7 +72,7 @@ public enum InternalCommand {
         return fullName.startsWith(NAME_PREFIX);
     }
 
-    /** Whether the command carries a MULTI transaction. */
+    /** Returns whether the command carries a MULTI transaction. */
     public static boolean isExec(String fullName) {
         return fullName.startsWith(EXEC.fullName);
     }

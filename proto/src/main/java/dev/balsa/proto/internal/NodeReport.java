@@ -20,7 +20,7 @@ public record NodeReport(Map<String, Object> fields) {
         return new NodeReport(map(plain(reply)));
     }
 
-    /** Whether the field exists; older releases have fewer. */
+    /** Returns whether the field exists; older releases report fewer fields. */
     public boolean has(String name) {
         return fields.containsKey(name);
     }
@@ -33,7 +33,7 @@ public record NodeReport(Map<String, Object> fields) {
         return fields.get(name) instanceof Long value ? value : 0;
     }
 
-    /** The replicas of groups on that node. */
+    /** The group replicas on that node. */
     public List<NodeReport> groups() {
         return list("groups");
     }

@@ -31,7 +31,7 @@ public final class TransactionMessages {
 
     private TransactionMessages() {}
 
-    /** What a participant locks and returns. */
+    /** The data that a participant locks and returns. */
     public enum Scope {
         /** The slots of the keys, and their values. */
         VALUES,

@@ -8,9 +8,8 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
- * Reads an entry of the log, command by command, and is used again for the next. Every damage that a checksum can find
- * is found by {@link #wrap}; whatever is wrong is an {@link EntryFormatException} and nothing else. Owned by one
- * thread.
+ * Reads a log entry command by command; reusable for the next entry. {@link #wrap} detects all corruption that a
+ * checksum can detect. Every format error is reported as an {@link EntryFormatException}. Owned by one thread.
  */
 public final class EntryReader {
     private final CRC32C checksum = new CRC32C();
@@ -20,7 +19,7 @@ public final class EntryReader {
     private int at;
     private int left;
     private int database;
-    /** Whether there are runs; where the next one stands, and what is left of the one that was begun. */
+    /** True if the entry has runs. The next fields are the position of the next run and the rest of the current one. */
     private boolean numbered;
     private int runAt;
     private int runLeft;
@@ -28,10 +27,10 @@ public final class EntryReader {
     private long number;
 
     /**
-     * Begins to read the entry that fills {@code entry} from its position to its limit. The buffer is not changed; the
+     * Starts reading the entry between the position and the limit of {@code entry}. The buffer is not modified; its
      * bytes must not change while they are read. A buffer without an accessible array is copied.
      *
-     * @throws EntryFormatException if it is no entry of this version, or its checksum does not fit
+     * @throws EntryFormatException if it is not an entry of this version, or its checksum does not match
      */
     public EntryReader wrap(ByteBuffer entry) {
         int size = entry.remaining();
@@ -46,7 +45,7 @@ public final class EntryReader {
         return begin(size);
     }
 
-    /** As the other, of the bytes {@code array[offset, offset + size)}. */
+    /** Starts reading the entry in {@code array[offset, offset + size)}. */
     public EntryReader wrap(byte[] array, int offset, int size) {
         this.array = array;
         this.start = offset;
@@ -102,58 +101,58 @@ public final class EntryReader {
         return (long) EntryWriter.LONG.get(array, start + EntryHeader.TIME_AT);
     }
 
-    /** Whether blocking commands of the entry wait; in entries of an older version they answer at once. */
+    /** Returns whether blocking commands in the entry block; in entries of an older release they reply immediately. */
     public boolean waits() {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.WAITS) != 0;
     }
 
-    /** Whether a part of a long command may be in it, or the word to run one. */
+    /** Returns whether the entry may contain a part of a long command, or the record that runs one. */
     public boolean hasParts() {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.PARTS) != 0;
     }
 
     /**
-     * Whether commands have the effects of Redis 7.2 throughout; in entries of an older version scripts have some of
-     * 7.0.
+     * Returns whether all commands have the effects of Redis 7.2. In entries of an older release, scripts have some
+     * effects of 7.0.
      */
     public boolean isAs72() {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.AS_7_2) != 0;
     }
 
-    /** Whether the group is at cluster level 3 from this entry on. */
+    /** Returns whether the group is at cluster version 3 from this entry on. */
     public boolean isLevel3() {
         return (array[start + EntryHeader.FLAGS_AT] & EntryHeader.LEVEL_3) != 0;
     }
 
-    /** Whether an entry that nobody has begun to read says if a script may write. */
+    /** Returns whether an unparsed entry holds the verdict on whether a script may write. */
     public static boolean isVerdict(ByteBuffer entry) {
         return entry.remaining() > EntryHeader.BYTES
                 && (entry.get(entry.position() + EntryHeader.FLAGS_AT) & EntryHeader.VERDICT) != 0;
     }
 
-    /** Whether, by an entry that nobody has begun to read, slots of the group had moved before. */
+    /** Returns whether an unparsed entry shows that the group's slots had changed before it. */
     public static boolean hasMovedSlots(ByteBuffer entry) {
         return entry.remaining() >= EntryHeader.BYTES
                 && (entry.get(entry.position() + EntryHeader.FLAGS_AT) & EntryHeader.SLOTS) != 0;
     }
 
-    /** As {@link #count()}, of an entry that nobody has begun to read, and that is not checked. */
+    /** Like {@link #count()}, for an unparsed entry, which is not validated. */
     public static int count(ByteBuffer entry) {
         return entry.remaining() < EntryHeader.BYTES ? 0
                 : entry.duplicate().order(ByteOrder.LITTLE_ENDIAN).getInt(entry.position() + EntryHeader.COUNT_AT);
     }
 
-    /** Seed of all chance in this entry. */
+    /** The seed of all randomness in this entry. */
     public long seed() {
         return (long) EntryWriter.LONG.get(array, start + EntryHeader.SEED_AT);
     }
 
-    /** Commands of the entry, SELECT not counted. */
+    /** The number of commands in the entry, excluding SELECT. */
     public int count() {
         return (int) EntryWriter.INT.get(array, start + EntryHeader.COUNT_AT);
     }
 
-    /** The version of the group's slots under which the commands were taken; 0: they were not looked at. */
+    /** The version of the group's slots under which the commands were accepted; 0 if they were not checked. */
     public int slotsVersion() {
         return (int) EntryWriter.INT.get(array, start + EntryHeader.SLOTS_AT);
     }
@@ -163,10 +162,10 @@ public final class EntryReader {
     }
 
     /**
-     * Decodes the next command into {@code args}, whose slices lie in the entry's own bytes.
+     * Decodes the next command into {@code args}, whose slices refer to the entry's own bytes.
      *
-     * @return false after the last
-     * @throws EntryFormatException if what stands there is no command, or something follows the last
+     * @return false after the last command
+     * @throws EntryFormatException if the next bytes are not a command, or bytes follow the last command
      */
     public boolean next(Args args) {
         if (left == 0) {
@@ -203,17 +202,17 @@ public final class EntryReader {
         runLeft--;
     }
 
-    /** Who has given a number to the command which {@link #next} gave last; 0: nobody. */
+    /** The client session of the command that {@link #next} returned last; 0 if it has none. */
     public long sessionId() {
         return sessionId;
     }
 
-    /** That number. */
+    /** The sequence number of that command within its session. */
     public long number() {
         return number;
     }
 
-    /** The database that the command which {@link #next} gave last runs in. */
+    /** The database of the command that {@link #next} returned last. */
     public int database() {
         return database;
     }

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Puts commands together to one entry of the log ({@link EntryHeader} says how it is laid out), and is used again for
- * the next. Owned by one thread.
+ * Assembles commands into one log entry (see {@link EntryHeader} for the layout); reusable for the next entry. Owned by
+ * one thread.
  */
 public final class EntryWriter {
     /** A buffer larger than this is not kept for the next entry. */
@@ -20,7 +20,7 @@ public final class EntryWriter {
     private static final int RUNS_MAX = 0xffff;
     private static final int BYTES_MAX = Integer.MAX_VALUE - 64;
 
-    /** Of the second half of a run's id, so many bits say how long it is. */
+    /** The number of low bits in a run's second long that hold its length. */
     static final int RUN_BITS = 16;
     static final int RUN_MAX = (1 << RUN_BITS) - 1;
 
@@ -37,10 +37,10 @@ public final class EntryWriter {
     private int runCount;
     private int flags;
     private int slotsVersion;
-    /** Commands that the runs of numbers reach to. */
+    /** The number of commands that the runs cover. */
     private int sequence;
 
-    /** Begins a new entry. What {@link #finish} returned stays untouched. */
+    /** Starts a new entry. Buffers returned by {@link #finish} are unaffected. */
     public void reset() {
         if (commands.length > KEPT_BYTES) {
             commands = new byte[FIRST_BYTES];
@@ -55,9 +55,9 @@ public final class EntryWriter {
     }
 
     /**
-     * Appends a command, with a SELECT before it where {@code database} changes. A SELECT itself is never appended.
+     * Appends a command, preceded by a SELECT if {@code database} changes. The command itself is never a SELECT.
      *
-     * @param args laid out as a RESP array or not; the bytes are copied
+     * @param args in RESP array form or not; the bytes are copied
      */
     public void append(Args args, int database) {
         if (database != this.database) {
@@ -77,10 +77,7 @@ public final class EntryWriter {
         count++;
     }
 
-    /**
-     * Appends a command of these words and a last argument {@code array[offset, offset + size)}, where no SELECT was
-     * needed.
-     */
+    /** Appends a command of these words and a last argument {@code array[offset, offset + size)}, without a SELECT. */
     public void append(byte[][] words, byte[] array, int offset, int size) {
         header('*', words.length + 1);
         for (byte[] word : words) {
@@ -91,10 +88,10 @@ public final class EntryWriter {
     }
 
     /**
-     * Says that the last command is one that its sender has given a number.
+     * Assigns a client session and sequence number to the last command.
      *
-     * @param sender not 0
-     * @param number of 47 bits
+     * @param sender the session id, not 0
+     * @param number at most 47 bits
      */
     public void sequence(long sender, long number) {
         flags |= EntryHeader.SENDERS;
@@ -127,52 +124,52 @@ public final class EntryWriter {
         }
     }
 
-    /** Says of the entry that blocking commands in it wait. */
+    /** Marks the entry as one whose blocking commands block. */
     public void waits() {
         flags |= EntryHeader.WAITS;
     }
 
-    /** Says of the entry that a part of a long command is in it, or the word to run one. */
+    /** Marks the entry as containing a part of a long command, or the record that runs one. */
     public void parts() {
         flags |= EntryHeader.PARTS;
     }
 
-    /** Says of the entry that it tells whether a script may write. */
+    /** Marks the entry as containing the verdict on whether a script may write. */
     public void verdict() {
         flags |= EntryHeader.VERDICT;
     }
 
-    /** Says of the entry that commands have the effects of Redis 7.2 throughout. */
+    /** Marks the entry as one whose commands all have the effects of Redis 7.2. */
     public void as72() {
         flags |= EntryHeader.AS_7_2;
     }
 
-    /** Marks the entry as one of a group at cluster level 3. */
+    /** Marks the entry as one of a group at cluster version 3. */
     public void level3() {
         flags |= EntryHeader.LEVEL_3;
     }
 
-    /** Says under which version of the group's slots the commands were taken; 0: nothing has ever moved. */
+    /** Sets the version of the group's slots under which the commands were accepted; 0 if no slot has ever moved. */
     public void slotsVersion(int version) {
         slotsVersion = version;
         flags = version == 0 ? flags & ~EntryHeader.SLOTS : flags | EntryHeader.SLOTS;
     }
 
-    /** How many bytes the entry has by now, the header included. */
+    /** The current size of the entry in bytes, including the header. */
     public int bytes() {
         return EntryHeader.BYTES + runCount * EntryHeader.RUN_BYTES + length;
     }
 
-    /** How many commands the entry has by now, inserted SELECTs not counted. */
+    /** The current number of commands, excluding inserted SELECTs. */
     public int count() {
         return count;
     }
 
     /**
-     * The entry, in an array of its own that this writer does not touch again. The next call is {@link #reset}.
+     * Returns the entry in a new array that this writer does not touch again. The next call must be {@link #reset}.
      *
      * @param leaderMillis the leader's time
-     * @param seed of all chance in the entry
+     * @param seed the seed of all randomness in the entry
      */
     public ByteBuffer finish(long leaderMillis, long seed) {
         byte[] entry = new byte[bytes()];

@@ -6,12 +6,12 @@ import java.util.Arrays;
 /**
  * One request: its arguments as slices of one byte array. Argument 0 is the command's name.
  *
- * <p>Reused from request to request and owned by one thread: valid until the owner decodes the next request; whoever
- * keeps an argument copies it.
+ * <p>Reused across requests and owned by one thread. The contents are valid until the owner decodes the next request,
+ * so a caller must copy any argument that it retains.
  */
 public final class Args {
     private static final int FIRST = 16;
-    /** Room for more arguments than this is given back after a request that did not need it. */
+    /** Capacity for more arguments than this is released after a request that did not need it. */
     private static final int KEPT_MAX = 4096;
 
     private byte[] array = new byte[0];
@@ -22,7 +22,7 @@ public final class Args {
     private int end;
     private boolean lasting;
 
-    /** The array that all arguments lie in. */
+    /** The array that contains all arguments. */
     public byte[] array() {
         return array;
     }
@@ -32,7 +32,7 @@ public final class Args {
         return count;
     }
 
-    /** Where argument {@code i} begins in {@link #array()}. */
+    /** The offset of argument {@code i} in {@link #array()}. */
     public int offset(int i) {
         return offsets[i];
     }
@@ -42,17 +42,17 @@ public final class Args {
         return lengths[i];
     }
 
-    /** Where the request's own RESP array text begins in {@link #array()}. */
+    /** The offset of the request's RESP encoding in {@link #array()}. */
     public int start() {
         return start;
     }
 
-    /** Where the request's own RESP array text ends (exclusive). */
+    /** The end of the request's RESP encoding (exclusive). */
     public int end() {
         return end;
     }
 
-    /** Whether {@link #start()} to {@link #end()} is the request as a RESP array that can be copied as it is. */
+    /** Returns whether {@link #start()} to {@link #end()} holds the request as a RESP array, ready to be copied. */
     public boolean isRespArray() {
         return end > start;
     }
@@ -62,12 +62,12 @@ public final class Args {
         return Arrays.copyOfRange(array, offsets[i], offsets[i] + lengths[i]);
     }
 
-    /** Argument {@code i} as text, one char a byte (ISO 8859-1), for names and error messages. */
+    /** Argument {@code i} as text, one char per byte (ISO 8859-1), for names and error messages. */
     public String text(int i) {
         return new String(array, offsets[i], lengths[i], StandardCharsets.ISO_8859_1);
     }
 
-    /** The number that argument {@code i} is, as Redis reads it, or {@link Long#MIN_VALUE}. */
+    /** Parses argument {@code i} as an integer by Redis' rules; returns {@link Long#MIN_VALUE} if it is invalid. */
     public long number(int i) {
         String text = text(i);
         boolean plain = !text.isEmpty() && text.length() <= 20 && text.charAt(0) != '+'
@@ -82,7 +82,7 @@ public final class Args {
         }
     }
 
-    /** Whether argument {@code i} equals the ASCII word, whatever its case. {@code upperWord} is in upper case. */
+    /** Returns whether argument {@code i} equals {@code upperWord}, an upper-case ASCII word, ignoring case. */
     public boolean is(int i, String upperWord) {
         int n = lengths[i];
         if (n != upperWord.length()) {
@@ -101,7 +101,7 @@ public final class Args {
         return true;
     }
 
-    /** Whether arguments {@code i} and {@code j} are the same bytes. */
+    /** Returns whether arguments {@code i} and {@code j} have the same bytes. */
     public boolean same(int i, int j) {
         return Arrays.equals(
                 array, offsets[i], offsets[i] + lengths[i], array, offsets[j], offsets[j] + lengths[j]);
@@ -120,12 +120,12 @@ public final class Args {
         this.lasting = false;
     }
 
-    /** Says that nobody will write to the array any more, so that {@link #keep} need not copy it. */
+    /** Declares that the array will not be modified again, so that {@link #keep} need not copy it. */
     public void lasting() {
         lasting = true;
     }
 
-    /** The same request for another thread or a later time, with bytes of its own unless these last. */
+    /** Returns the same request for another thread or later use. The bytes are copied unless they are immutable. */
     public Args keep() {
         if (!lasting) {
             return copy();
@@ -151,13 +151,13 @@ public final class Args {
         count++;
     }
 
-    /** Says where the request's RESP array text lies. */
+    /** Sets the range of the request's RESP encoding. */
     public void span(int start, int end) {
         this.start = start;
         this.end = end;
     }
 
-    /** A request of its own from text arguments (ISO 8859-1), laid out as a RESP array. */
+    /** Creates a request from text arguments (ISO 8859-1), encoded as a RESP array. */
     public static Args of(String... arguments) {
         byte[][] bytes = new byte[arguments.length][];
         for (int i = 0; i < arguments.length; i++) {
@@ -166,7 +166,7 @@ public final class Args {
         return of(bytes);
     }
 
-    /** A request of its own from byte arguments, laid out as a RESP array. */
+    /** Creates a request from byte arguments, encoded as a RESP array. */
     public static Args of(byte[]... arguments) {
         RespWriter writer = new RespWriter(64);
         writer.array(arguments.length);
@@ -184,7 +184,7 @@ public final class Args {
         return args;
     }
 
-    /** The same request with bytes of its own, for another thread or a later time. */
+    /** Returns a deep copy of the request, for another thread or later use. */
     public Args copy() {
         Args own = new Args();
         own.reset(Arrays.copyOfRange(array, start, end));
@@ -196,7 +196,7 @@ public final class Args {
         return own;
     }
 
-    /** The same request as a RESP array: itself, or if it is none a copy. */
+    /** Returns this request if it is encoded as a RESP array, otherwise an encoded copy. */
     public Args laidOut() {
         if (isRespArray()) {
             return this;

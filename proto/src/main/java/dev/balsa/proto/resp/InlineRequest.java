@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a line into words as redis-cli and inline requests do: words stand between blanks; {@code "..."} with the
- * escapes {@code \n \r \t \b \a \xHH}, and {@code '...'} with {@code \'} only, hold anything. Owned by one call.
+ * Splits a line into words as redis-cli and inline requests do. Whitespace separates words. Quoted strings may contain
+ * any byte: {@code "..."} has the escapes {@code \n \r \t \b \a \xHH}, and {@code '...'} only {@code \'}. An instance
+ * serves one call.
  */
 public final class InlineRequest {
     private final byte[] line;
@@ -23,7 +24,7 @@ public final class InlineRequest {
         this.word = new byte[end - from];
     }
 
-    /** The words of {@code line[from, to)}, or null where quotes do not balance. */
+    /** The words of {@code line[from, to)}, or null if the quotes are unbalanced. */
     public static byte @Nullable [][] split(byte[] line, int from, int to) {
         return new InlineRequest(line, from, to).words();
     }
@@ -45,7 +46,7 @@ public final class InlineRequest {
         }
     }
 
-    /** Reads one word, of plain and quoted parts; false if a quote is open or is followed by something else. */
+    /** Reads one word of plain and quoted parts; false if a quote is unclosed or is not followed by whitespace. */
     private boolean word() {
         while (at < end) {
             byte c = line[at++];
@@ -97,7 +98,7 @@ public final class InlineRequest {
         return false;
     }
 
-    /** What stands behind a backslash in double quotes, as Redis reads it in requests and in its configuration. */
+    /** Decodes the character after a backslash in double quotes, as Redis does in requests and configuration files. */
     public static char escaped(char c) {
         return switch (c) {
             case 'n' -> '\n';

@@ -3,10 +3,10 @@ package dev.balsa.proto.resp;
 /**
  * The text of a double as Redis 7.2 writes it in replies: the fewest digits that read back as the same double, whole
  * numbers without a point, exponents as in {@code 1e+23} and {@code 1.5e-7}, {@code inf}, {@code -inf}, {@code nan}.
- * No method keeps anything; thread-safe.
+ * Stateless and thread-safe.
  */
 public final class RedisDouble {
-    /** Whole numbers up to here are written in full, as Redis does. */
+    /** Integers up to this magnitude are written in full, as in Redis. */
     private static final double INTEGER_MAX = 0x1p62;
 
     private static final int POINT_ZEROS_MAX = 6;
@@ -14,7 +14,7 @@ public final class RedisDouble {
 
     private RedisDouble() {}
 
-    /** Whether {@code value} is written as the integer {@code (long) value}. */
+    /** Returns whether {@code value} is written as the integer {@code (long) value}. */
     static boolean isInteger(double value) {
         return value >= -INTEGER_MAX
                 && value <= INTEGER_MAX
@@ -41,7 +41,7 @@ public final class RedisDouble {
         String text = Double.toString(value);
         int mark = text.indexOf('E');
         if (Math.abs(value) < 1e-300 && mark == (value < 0 ? 4 : 3)) {
-            // Java writes two digits at least, and with two it looks for the nearest: 4.9E-324 is 5e-324, too.
+            // Java prints at least two digits and picks the nearest such value: 4.9E-324 is also 5e-324.
             double tenths = Double.parseDouble(text.substring(0, mark));
             String one = Math.round(tenths) + text.substring(mark);
             return Double.parseDouble(one) == value ? one : text;
@@ -62,7 +62,7 @@ public final class RedisDouble {
             }
         }
         int point = mantissa.indexOf('.');
-        // The value is 0.digits times ten to the power of this, once leading and trailing zeros are gone.
+        // The value is 0.digits * 10^scale once leading and trailing zeros are removed.
         int scale = exponent + (point < 0 ? mantissa.length() : point) - (negative ? 1 : 0);
         int leading = 0;
         while (digits.charAt(leading) == '0') {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The structure of a reply's bytes, as far as replies of several groups are put together. Stateless. */
+/** Minimal parsing of encoded replies, enough to merge the replies of several groups. Stateless. */
 public final class ReplyBytes {
     private ReplyBytes() {}
 
@@ -23,7 +23,7 @@ public final class ReplyBytes {
         return Long.parseLong(new String(reply, from + 1, lineEnd(reply, from) - 3 - from, StandardCharsets.US_ASCII));
     }
 
-    /** The position behind the line at {@code from}. */
+    /** The position after the line at {@code from}. */
     public static int lineEnd(byte[] reply, int from) {
         int i = from;
         while (reply[i] != '\n') {
@@ -32,7 +32,7 @@ public final class ReplyBytes {
         return i + 1;
     }
 
-    /** The position behind the bulk string, null or one-line element at {@code from}. */
+    /** The position after the bulk string, null or one-line element at {@code from}. */
     public static int elementEnd(byte[] reply, int from) {
         int end = lineEnd(reply, from);
         if (reply[from] != '$') {
@@ -42,7 +42,7 @@ public final class ReplyBytes {
         return length < 0 ? end : Math.toIntExact(end + length + 2);
     }
 
-    /** Whether the reply at {@code from} is nil, in either protocol. */
+    /** Returns whether the reply at {@code from} is nil, in either protocol. */
     public static boolean isNil(byte[] reply, int from) {
         return reply[from] == '_' || (reply[from] == '*' || reply[from] == '$') && reply[from + 1] == '-';
     }

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Requests made of other requests. Stateless. */
+/** Builds requests from other requests. Stateless. */
 public final class RequestBytes {
     private RequestBytes() {}
 
-    /** A copy that nobody else reuses. */
+    /** Returns a copy that stays valid when the original is reused. */
     public static Args copy(Args args) {
         return args.isRespArray() ? args.keep() : args.laidOut();
     }
@@ -23,7 +23,7 @@ public final class RequestBytes {
         return Args.of(arguments);
     }
 
-    /** Some of the arguments, in the same bytes. */
+    /** Returns a view of a range of the arguments, which shares their bytes. */
     public static Args slice(Args args, int from, int to) {
         Args slice = new Args();
         slice.reset(args.array());
@@ -33,7 +33,7 @@ public final class RequestBytes {
         return slice;
     }
 
-    /** The request that has these words. */
+    /** Creates a request from these words. */
     public static Args request(List<byte[]> words) {
         return Args.of(words.toArray(byte[][]::new));
     }

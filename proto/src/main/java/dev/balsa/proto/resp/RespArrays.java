@@ -1,11 +1,11 @@
 package dev.balsa.proto.resp;
 
 /**
- * Requests as RESP arrays of bulk strings in their canonical form, complete and without any state between calls: what
- * a log entry holds, and what nearly every client sends. No method keeps anything; thread-safe.
+ * Decodes complete requests that are RESP arrays of bulk strings in canonical form, as log entries contain and nearly
+ * all clients send. Stateless and thread-safe.
  */
 public final class RespArrays {
-    /** Digits of a number that surely fits an int. */
+    /** The number of digits that always fits in an int. */
     private static final int DIGITS_MAX = 9;
 
     private RespArrays() {}
@@ -13,14 +13,14 @@ public final class RespArrays {
     /**
      * Decodes the request that begins at {@code from}.
      *
-     * @return its length, with {@code args} filled, or 0 where no complete canonical array of at least one bulk string
-     *     stands before {@code to}; then {@code args} holds nothing of use
+     * @return its length, with {@code args} filled; or 0, with {@code args} undefined, if there is no complete
+     *     canonical array of at least one bulk string before {@code to}
      */
     public static int decode(byte[] array, int from, int to, Args args) {
         return decode(array, from, to, args, Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    /** As the other; an argument longer than {@code bulkMaxBytes} or more than {@code argumentsMax} of them give 0. */
+    /** Also returns 0 if an argument exceeds {@code bulkMaxBytes} or there are more than {@code argumentsMax}. */
     static int decode(byte[] array, int from, int to, Args args, int bulkMaxBytes, int argumentsMax) {
         if (to - from < 4 || array[from] != '*') {
             return 0;
@@ -54,9 +54,9 @@ public final class RespArrays {
     }
 
     /**
-     * The number that stands at {@code from} in canonical decimal and ends with CR LF.
+     * Parses the canonical decimal number at {@code from}, which ends with CR LF.
      *
-     * @return where the line after it begins, times 2^32, plus the number; 0 if it is none or is not complete
+     * @return the offset of the next line times 2^32, plus the number; 0 if the number is invalid or incomplete
      */
     private static long line(byte[] array, int from, int to) {
         int digit = array[from] - '0';

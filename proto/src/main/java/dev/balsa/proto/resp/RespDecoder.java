@@ -3,21 +3,22 @@ package dev.balsa.proto.resp;
 import java.util.Arrays;
 
 /**
- * Decodes what a client sends: RESP arrays of bulk strings and inline requests, with Redis' limits and Redis' error
- * texts. Incremental: a request that arrives in pieces is parsed once, however many pieces there are. What it keeps of
- * an unfinished request is relative to the request's start, so the caller may move the bytes between two calls.
+ * Decodes client requests, both RESP arrays of bulk strings and inline requests, with Redis' limits and error texts.
+ * Incremental: a request that arrives in pieces is parsed only once. The state of an unfinished request is relative to
+ * its start, so the caller may move the bytes between calls.
  *
- * <p>Arguments lie in the caller's array, with {@link Args#span} around the request's own text. A request whose text
- * is not a canonical RESP array (an inline one, or one with something else where CR LF belongs, which Redis does not
- * check) is copied into an array of the decoder's own, so that {@link Args#isRespArray()} holds for every request.
+ * <p>Arguments refer to the caller's array, and {@link Args#span} covers the request's own text. A request that is not
+ * a canonical RESP array (an inline request, or one with other bytes in place of CR LF, which Redis does not check) is
+ * copied into the decoder's own array, so {@link Args#isRespArray()} is true for every request.
  *
- * <p>Memory follows what has arrived, never what a client announces. Owned by one thread; one per connection.
+ * <p>Memory use depends on the bytes received, never on the lengths that a client announces. Owned by one thread; one
+ * per connection.
  */
 public final class RespDecoder {
-    /** What {@link #decode} returns after a protocol error; {@link #error()} says which. */
+    /** The result of {@link #decode} after a protocol error; see {@link #error()}. */
     public static final int ERROR = -1;
 
-    /** Arguments of an unfinished request that are remembered first; grows by doubling. */
+    /** The initial capacity for the arguments of an unfinished request; it grows by doubling. */
     private static final int PENDING_FIRST = 16;
     /** A copy buffer larger than this is not kept. */
     private static final int COPY_KEPT_BYTES = 16 << 10;
@@ -48,7 +49,7 @@ public final class RespDecoder {
         this.limits = limits;
     }
 
-    /** False while the client has to authenticate first: then the narrower limits hold. True at the beginning. */
+    /** Set to false while the client must still authenticate, which applies the stricter limits. Initially true. */
     public void authenticated(boolean value) {
         authenticated = value;
     }
@@ -56,11 +57,12 @@ public final class RespDecoder {
     /**
      * Decodes the request at {@code from}.
      *
-     * @param array holds what has arrived from {@code from} to {@code to}; after a call that returned 0, the next one
-     *     has to begin with the same bytes, in any array
-     * @return the bytes consumed, &gt; 0: {@code args} is the request, <b>or empty ({@code args.count() == 0})</b> if
-     *     it was an empty line or an empty array, which Redis passes over without a reply; 0: not complete, see
-     *     {@link #needed()}; {@link #ERROR}: see {@link #error()}, and so for ever until {@link #reset()}
+     * @param array holds the received bytes from {@code from} to {@code to}; after a call that returned 0, the next
+     *     call must start with the same bytes, in any array
+     * @return if &gt; 0, the number of bytes consumed: {@code args} is the request, <b>or empty ({@code args.count() ==
+     *     0})</b> for an empty line or empty array, which Redis skips without a reply; 0 if the request is incomplete,
+     *     see {@link #needed()}; {@link #ERROR} on this and every later call until {@link #reset()}, see
+     *     {@link #error()}
      */
     public int decode(byte[] array, int from, int to, Args args) {
         if (!unfinished && authenticated) {
@@ -73,20 +75,20 @@ public final class RespDecoder {
     }
 
     /**
-     * After {@link #decode} returned 0: how many more bytes are needed at least before another call makes sense, as far
-     * as the client has announced them; 1 if that is not known. A buffer should follow it only in steps that are in
-     * proportion to what has arrived already.
+     * After {@link #decode} returned 0: the minimum number of additional bytes before another call is useful, as
+     * announced by the client; 1 if unknown. A buffer should grow toward this size only in steps proportional to the
+     * bytes already received.
      */
     public int needed() {
         return Math.max(needed, 1);
     }
 
-    /** After {@link #ERROR}: the line to answer with, without the minus, before the connection is closed. */
+    /** After {@link #ERROR}: the error line, without the minus, to send before closing the connection. */
     public String error() {
         return error;
     }
 
-    /** Forgets an unfinished request or an error. */
+    /** Discards an unfinished request or an error. */
     public void reset() {
         error = "";
         unfinished = false;
@@ -158,7 +160,7 @@ public final class RespDecoder {
         return finish(array, from, args);
     }
 
-    /** Takes one argument: 1, or 0 if it is not complete, or {@link #ERROR}. */
+    /** Parses one argument. Returns 1, or 0 if it is incomplete, or {@link #ERROR}. */
     private int bulk(byte[] array, int from, int to) {
         if (bulkLength == UNKNOWN) {
             int end = line(array, from, to);
@@ -196,7 +198,7 @@ public final class RespDecoder {
         return 1;
     }
 
-    /** Where the CR of the line at {@link #at} stands, relative to the start; or UNKNOWN or TOO_LONG. */
+    /** The position of the CR of the line at {@link #at}, relative to the start; or UNKNOWN or TOO_LONG. */
     private int line(byte[] array, int from, int to) {
         int longest = (int) Math.min(to - from, (long) at + limits.inlineMaxBytes() + 1);
         int cr = Math.max(scanned, at);
@@ -205,7 +207,7 @@ public final class RespDecoder {
         }
         scanned = cr;
         if (cr < longest) {
-            // The LF belongs to the line, though nothing but its being there matters.
+            // The LF is part of the line. It must have arrived, but its value is not checked.
             needed = 1;
             return cr + 1 < to - from ? cr : UNKNOWN;
         }
@@ -287,7 +289,7 @@ public final class RespDecoder {
         return ERROR;
     }
 
-    /** The decimal number that fills {@code array[from, to)}, in the one form that Redis takes; or NOT_A_NUMBER. */
+    /** Parses {@code array[from, to)} as a decimal in the only form that Redis accepts; otherwise NOT_A_NUMBER. */
     private static long number(byte[] array, int from, int to) {
         int digitsAt = from < to && array[from] == '-' ? from + 1 : from;
         int digits = to - digitsAt;

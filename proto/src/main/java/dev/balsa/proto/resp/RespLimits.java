@@ -1,14 +1,14 @@
 package dev.balsa.proto.resp;
 
 /**
- * What a request may ask for. Immutable.
+ * The size limits of a request. Immutable.
  *
  * @param bulkMaxBytes longest argument of a RESP array ({@code proto-max-bulk-len})
- * @param argumentsMax most arguments of a RESP array; Redis 7 has no lower bound than that of an int
+ * @param argumentsMax maximum number of arguments of a RESP array; in Redis 7 only the range of an int limits it
  * @param inlineMaxBytes longest inline request, and longest line that announces a count or a length
- * @param requestMaxBytes longest request altogether ({@code client-query-buffer-limit})
- * @param unauthenticatedArgumentsMax as {@code argumentsMax}, as long as the client has to authenticate
- * @param unauthenticatedBulkMaxBytes as {@code bulkMaxBytes}, as long as the client has to authenticate
+ * @param requestMaxBytes maximum total size of a request ({@code client-query-buffer-limit})
+ * @param unauthenticatedArgumentsMax replaces {@code argumentsMax} while the client must still authenticate
+ * @param unauthenticatedBulkMaxBytes replaces {@code bulkMaxBytes} while the client must still authenticate
  */
 public record RespLimits(
         int bulkMaxBytes,
@@ -37,7 +37,7 @@ public record RespLimits(
         }
     }
 
-    /** The same limits with another {@code requestMaxBytes}, or the longest that there can be. */
+    /** Returns the same limits with another {@code requestMaxBytes}, capped at the maximum array size. */
     public RespLimits withRequestMaxBytes(long bytes) {
         return new RespLimits(
                 bulkMaxBytes,
@@ -48,7 +48,7 @@ public record RespLimits(
                 unauthenticatedBulkMaxBytes);
     }
 
-    /** The same limits with another {@code bulkMaxBytes}; the whole request may be at least twice as long. */
+    /** Returns the same limits with another {@code bulkMaxBytes}, and a request limit of at least twice that. */
     public RespLimits withBulkMaxBytes(int bytes) {
         long request = Math.min(Math.max(requestMaxBytes, bytes * 2L), LONGEST);
         return new RespLimits(

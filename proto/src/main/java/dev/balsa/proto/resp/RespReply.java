@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A reply as a tree, for tools and tests. Texts are ISO 8859-1, one char a byte, except a verbatim string's. Immutable
- * as far as nobody writes into a {@link Bulk}'s bytes.
+ * A reply as a tree, for tools and tests. Strings are ISO 8859-1, one char per byte, except verbatim strings.
+ * Immutable, provided that the bytes of a {@link Bulk} are not modified.
  */
 public sealed interface RespReply {
     /** {@code +text} */
@@ -20,7 +20,7 @@ public sealed interface RespReply {
     }
 
     /** {@code -line} or {@code !}: the line begins with its code. */
-    @SuppressWarnings("AvoidCommonTypeNames") // RESP's own word
+    @SuppressWarnings("AvoidCommonTypeNames") // The name is RESP's own term.
     record Error(String line) implements RespReply {
         @Override
         public String toString() {
@@ -75,7 +75,7 @@ public sealed interface RespReply {
         }
     }
 
-    /** {@code %}: keys and values in turn. */
+    /** {@code %}: alternating keys and values. */
     record Map(List<RespReply> keysAndValues) implements RespReply {
         @Override
         public String toString() {
@@ -104,7 +104,7 @@ public sealed interface RespReply {
         }
     }
 
-    /** {@code ,text}: a double, as it is written. */
+    /** {@code ,text}: a double, in its original text. */
     record Real(String text) implements RespReply {
         public double value() {
             return switch (text) {
@@ -146,9 +146,9 @@ public sealed interface RespReply {
     }
 
     /**
-     * The one reply that fills {@code array[from, to)}.
+     * Parses the single reply that fills {@code array[from, to)}.
      *
-     * @throws IllegalArgumentException if it is none, is not complete, or is followed by something
+     * @throws IllegalArgumentException if it is malformed, incomplete, or followed by more bytes
      */
     static RespReply parse(byte[] array, int from, int to) {
         RespReplyDecoder ends = new RespReplyDecoder();
@@ -163,12 +163,12 @@ public sealed interface RespReply {
         return new Parser(array, from).next();
     }
 
-    /** As {@link #parse(byte[], int, int)}, of a whole array. */
+    /** Like {@link #parse(byte[], int, int)}, for a whole array. */
     static RespReply parse(byte[] array) {
         return parse(array, 0, array.length);
     }
 
-    /** Reads what {@link RespReplyDecoder} found complete. */
+    /** Parses a reply that {@link RespReplyDecoder} has found to be complete. */
     final class Parser {
         private final byte[] array;
         private int at;
@@ -256,7 +256,7 @@ public sealed interface RespReply {
         }
     }
 
-    /** How values look in a test's message. */
+    /** Formats values for test messages. */
     final class Printed {
         private Printed() {}
 

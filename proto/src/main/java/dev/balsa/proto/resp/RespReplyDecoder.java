@@ -1,12 +1,12 @@
 package dev.balsa.proto.resp;
 
 /**
- * Finds where a reply ends, RESP2 or RESP3, without building it: what a proxy needs to pass replies on in order.
- * Incremental: bytes that were looked at are not looked at again; what is kept is relative to the reply's start, so
- * the caller may move the bytes between two calls. Owned by one thread; one per upstream connection.
+ * Finds the end of a RESP2 or RESP3 reply without building it, which lets a proxy forward replies in order.
+ * Incremental: bytes are not scanned twice. The state is relative to the reply's start, so the caller may move the
+ * bytes between calls. Owned by one thread; one per upstream connection.
  */
 public final class RespReplyDecoder {
-    /** What {@link #decode} returns for bytes that are no reply; {@link #error()} says why. */
+    /** The result of {@link #decode} for bytes that are not a valid reply; see {@link #error()}. */
     public static final int ERROR = -1;
 
     /** Deepest nesting of arrays, maps, sets and pushes; Redis' own replies nest less than ten deep. */
@@ -15,24 +15,25 @@ public final class RespReplyDecoder {
     private static final int LINE_MAX_BYTES = 64 << 10;
     private static final long BAD = Long.MIN_VALUE;
 
-    /** Values that are still to come at each depth; depth 0 is the reply itself. */
+    /** The number of values remaining at each depth; depth 0 is the reply itself. */
     private final long[] left = new long[DEPTH_MAX + 1];
 
     private int depth;
     private int at;
     private boolean begun;
     private int scanned;
-    /** Where a bulk string that has not come as a whole ends, from the reply's beginning on; 0: there is none. */
+    /** The end of a partly received bulk string, relative to the reply's start; 0 if there is none. */
     private long bulkEnd;
-    /** Whether its beginning was passed on. */
+    /** True if the beginning of that bulk string has been forwarded. */
     private boolean withinBulk;
     private int needed = 1;
     private String error = "";
 
     /**
-     * @param from where the reply begins; after a call that returned 0 the next one begins with the same bytes
+     * @param from the start of the reply; after a call that returned 0, the next call starts with the same bytes
      * @return the length of the complete reply that begins at {@code from}, 0 if it is not complete before {@code to},
-     *     {@link #ERROR} if this is no reply (also: streamed types and attributes, which no Redis sends unasked)
+     *     or {@link #ERROR} if it is malformed (including streamed types and attributes, which Redis sends only on
+     *     request)
      */
     public int decode(byte[] array, int from, int to) {
         if (!error.isEmpty()) {
@@ -73,9 +74,9 @@ public final class RespReplyDecoder {
     }
 
     /**
-     * After 0: how many of the {@code arrived} bytes can be passed on: all values that are complete, and what has come
-     * of a bulk string. The next {@link #decode} begins behind them, and the length that it returns in the end is that
-     * of the rest.
+     * After a result of 0: returns how many of the {@code arrived} bytes can be forwarded, namely all complete values
+     * and the received part of a bulk string. The next {@link #decode} starts after them, and its final result is the
+     * length of the remainder.
      */
     public int passOn(int arrived) {
         int passed = at;
@@ -90,17 +91,17 @@ public final class RespReplyDecoder {
         return passed;
     }
 
-    /** After 0: how many more bytes are needed at least. */
+    /** After a result of 0: the minimum number of additional bytes needed. */
     public int needed() {
         return needed;
     }
 
-    /** After {@link #ERROR}: what is wrong, and where. */
+    /** After {@link #ERROR}: the cause and its position. */
     public String error() {
         return error;
     }
 
-    /** Forgets an unfinished reply or an error. */
+    /** Discards an unfinished reply or an error. */
     public void reset() {
         at = 0;
         begun = false;
@@ -112,7 +113,7 @@ public final class RespReplyDecoder {
         error = "";
     }
 
-    /** Passes over one value's line and its bytes: 1, or 0 if they are not complete, or {@link #ERROR}. */
+    /** Skips one value's line and payload. Returns 1, or 0 if they are incomplete, or {@link #ERROR}. */
     private int value(byte[] array, int from, int to) {
         int start = from + at;
         int cr = Math.max(start + 1, from + scanned);
@@ -150,7 +151,7 @@ public final class RespReplyDecoder {
         if (length >= 0) {
             long end = cr + 2 + length + 2;
             if (end > to) {
-                // The line is read again when the bytes are there; that is cheaper than one more state.
+                // The line is parsed again once the payload has arrived, which is cheaper than another state.
                 needed = (int) Math.min(end - to, Integer.MAX_VALUE);
                 bulkEnd = end - from;
                 return 0;
@@ -162,7 +163,7 @@ public final class RespReplyDecoder {
         return 1;
     }
 
-    /** A value ends there. */
+    /** Records that a value ends at this position. */
     private void took(int end) {
         at = end;
         scanned = end;

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Writes RESP into a growing byte array: replies in RESP2 or RESP3 (as {@link #protocol()} says), and requests, which
- * are arrays of bulk strings. What RESP2 has no type for is written as Redis writes it there.
+ * Writes RESP into a growing byte array: replies in RESP2 or RESP3 (see {@link #protocol()}), and requests, which are
+ * arrays of bulk strings. Types that RESP2 lacks are mapped to RESP2 as Redis maps them.
  *
  * <p>Owned by one thread; reset and reused.
  */
@@ -21,13 +21,13 @@ public final class RespWriter {
     private static final byte[] TRUE_3 = ascii("#t\r\n");
     private static final byte[] FALSE_3 = ascii("#f\r\n");
 
-    /** Room for the length line of an array whose length comes later: a type, ten digits, CR LF. */
+    /** The space reserved for the header of an array with a deferred length: a type, ten digits, CR LF. */
     private static final int LATER_BYTES = 13;
 
     private static final int TEXT_MAX_BYTES = Integer.MAX_VALUE - 8;
     private static final long[] TENS = tens();
 
-    /** A longer array is given back: one long reply must not take memory for good. */
+    /** A larger array is released on reset, so that one long reply does not hold memory permanently. */
     private static final int KEPT_BYTES = 1 << 20;
 
     private static final int FIRST_BYTES = 16 << 10;
@@ -53,32 +53,32 @@ public final class RespWriter {
     }
 
     /**
-     * Keeps about so many bytes at most. Who writes more than that goes on as if nothing were wrong, and
-     * {@link #isLost} says that the text is of no use: what a command does must not depend on the memory for its reply.
+     * Limits the output to about this many bytes. Writes beyond the limit do not fail, but {@link #isLost} then reports
+     * that the output is invalid. The effects of a command must not depend on the memory available for its reply.
      */
     public RespWriter limit(long bytes) {
-        // Not TEXT_MAX_BYTES itself, which stands for no limit.
+        // Not TEXT_MAX_BYTES itself, which means no limit.
         most = (int) Math.max(LATER_BYTES * 2, Math.min(bytes, TEXT_MAX_BYTES - 1));
         return this;
     }
 
-    /** The most bytes that are kept: for a longer text {@link #lose} does as well, without it. */
+    /** The limit in bytes. A caller with longer output can call {@link #lose} instead of producing it. */
     public int most() {
         return most;
     }
 
-    /** As if more had been written than {@link #limit} allows. */
+    /** Marks the output as lost, as if it had exceeded {@link #limit}. */
     public void lose() {
         lost = true;
         length = 0;
     }
 
-    /** Whether more was written than {@link #limit} allows. */
+    /** Returns whether the output has exceeded {@link #limit}. */
     public boolean isLost() {
         return lost;
     }
 
-    /** Forgets what was written; keeps the protocol and the limit. */
+    /** Discards the output; keeps the protocol and the limit. */
     public void reset() {
         length = 0;
         lost = false;
@@ -87,12 +87,12 @@ public final class RespWriter {
         }
     }
 
-    /** Cuts what was written back to {@code newLength} bytes. */
+    /** Truncates the output to {@code newLength} bytes. */
     public void truncate(int newLength) {
         length = Math.min(length, newLength);
     }
 
-    /** The array that holds what was written, from 0 to {@link #length()}. Valid until the next write. */
+    /** The array that holds the output, from 0 to {@link #length()}. Valid until the next write. */
     public byte[] array() {
         return bytes;
     }
@@ -101,7 +101,7 @@ public final class RespWriter {
         return length;
     }
 
-    /** What was written, copied. */
+    /** Returns a copy of the output. */
     public byte[] copy() {
         return Arrays.copyOf(bytes, length);
     }
@@ -173,19 +173,19 @@ public final class RespWriter {
         crlf();
     }
 
-    /** A pair of a map: a name and its number. */
+    /** Writes a map entry with an integer value. */
     public void entry(String name, long value) {
         bulk(name);
         integer(value);
     }
 
-    /** A pair of a map: a name and its text. */
+    /** Writes a map entry with a string value. */
     public void entry(String name, String value) {
         bulk(name);
         bulk(value);
     }
 
-    /** A pair of a map: a name and its text. */
+    /** Writes a map entry with a string value. */
     public void entry(String name, byte[] value) {
         bulk(name);
         bulk(value);
@@ -265,7 +265,7 @@ public final class RespWriter {
     /**
      * Begins an array whose length is not known yet.
      *
-     * @return the mark for {@link #arrayLength}, which has to follow once the elements are written
+     * @return the mark for {@link #arrayLength}, which must be called once the elements are written
      */
     public int arrayLater() {
         ensureCapacity(LATER_BYTES);
@@ -274,17 +274,17 @@ public final class RespWriter {
         return mark;
     }
 
-    /** Ends what {@link #arrayLater} began: an array of {@code size} elements. Inner ones end before outer ones. */
+    /** Ends an array begun by {@link #arrayLater}, with {@code size} elements. Inner arrays end before outer ones. */
     public void arrayLength(int mark, int size) {
         lengthLater(mark, '*', size);
     }
 
-    /** As {@link #arrayLength}, in RESP3 a set. */
+    /** Like {@link #arrayLength}, but a set in RESP3. */
     public void setLength(int mark, int size) {
         lengthLater(mark, protocol == 2 ? '*' : '~', size);
     }
 
-    /** As {@link #arrayLength}, in RESP3 a map, in RESP2 an array of twice as many. */
+    /** Like {@link #arrayLength}, but a map in RESP3 and an array of twice as many elements in RESP2. */
     public void mapLength(int mark, int pairs) {
         lengthLater(mark, protocol == 2 ? '*' : '%', protocol == 2 ? pairs * 2L : pairs);
     }
@@ -315,7 +315,7 @@ public final class RespWriter {
         crlf();
     }
 
-    /** Bytes that are RESP already. */
+    /** Appends bytes that are already RESP. */
     public void raw(byte[] source, int offset, int size) {
         if (!hasCapacity(size)) {
             return;
@@ -324,7 +324,7 @@ public final class RespWriter {
         length += size;
     }
 
-    /** Bytes outside the heap that are RESP already, or a part of it. */
+    /** Appends off-heap bytes that are already RESP, or a fragment of it. */
     public void raw(MemorySegment source, long offset, int size) {
         ensureCapacity(size);
         MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, length, size);
@@ -363,7 +363,7 @@ public final class RespWriter {
         }
     }
 
-    /** Room for it is there already. */
+    /** The caller has already ensured the capacity. */
     private void decimal(long value) {
         if (value >= 0 && value < 10) {
             bytes[length++] = (byte) ('0' + value);
@@ -371,7 +371,7 @@ public final class RespWriter {
         }
         int at = length + decimalLength(value);
         length = at;
-        // Negative throughout, because -Long.MIN_VALUE does not exist.
+        // Work with negative values, because Long.MIN_VALUE cannot be negated.
         long rest = value < 0 ? value : -value;
         do {
             long tenth = rest / 10;
@@ -388,7 +388,7 @@ public final class RespWriter {
             return 20;
         }
         long size = Math.abs(value);
-        // log10(2) is nearly 1233 / 4096.
+        // log10(2) is approximately 1233 / 4096.
         int digits = ((64 - Long.numberOfLeadingZeros(size | 1)) * 1233) >>> 12;
         return digits + (size >= TENS[digits] ? 1 : 0) + (value < 0 ? 1 : 0);
     }
@@ -416,12 +416,12 @@ public final class RespWriter {
         bytes[length++] = (byte) c;
     }
 
-    /** Has room for a few bytes more. */
+    /** Ensures capacity for a small write. */
     private void ensureCapacity(long more) {
         var _ = hasCapacity(more);
     }
 
-    /** Has room for more; false if a single text is longer than all may be. */
+    /** Ensures capacity; returns false if this single write exceeds the limit. */
     private boolean hasCapacity(long more) {
         return bytes.length - length >= more || grow(more);
     }

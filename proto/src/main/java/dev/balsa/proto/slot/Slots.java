@@ -5,7 +5,7 @@ import java.util.BitSet;
 
 /**
  * The hash slot of a key, as Redis Cluster computes it: CRC16 (XMODEM) of the key, or of its hash tag, modulo 16384.
- * Thread-safe: keeps nothing.
+ * Stateless and thread-safe.
  */
 public final class Slots {
     /** Number of slots in a cluster. */
@@ -14,7 +14,7 @@ public final class Slots {
     /** The position of the slot in a SCAN cursor. */
     public static final int CURSOR_SHIFT = 33;
 
-    /** Bytes that are taken at once. */
+    /** The number of bytes processed per iteration (slicing-by-8). */
     private static final int SLICES = 8;
 
     private static final char[] TABLE = table();
@@ -47,7 +47,7 @@ public final class Slots {
         return crc16(key, offset, end) & (COUNT - 1);
     }
 
-    /** Slots as people write them: {@code 0-100,200}; empty for none. */
+    /** Formats slots as ranges, such as {@code 0-100,200}; empty for none. */
     public static String text(BitSet slots) {
         StringBuilder text = new StringBuilder();
         for (int first = slots.nextSetBit(0); first >= 0; ) {
@@ -61,7 +61,7 @@ public final class Slots {
         return text.toString();
     }
 
-    /** @throws IllegalArgumentException if the text is none of {@link #text(BitSet)} */
+    /** @throws IllegalArgumentException if the text is not in the format of {@link #text(BitSet)} */
     public static BitSet parse(String text) {
         BitSet slots = new BitSet(COUNT);
         for (String range : text.isEmpty() ? new String[0] : text.split(",", -1)) {
@@ -102,7 +102,7 @@ public final class Slots {
         return ((crc << 8) & 0xffff) ^ TABLE[((crc >>> 8) ^ b) & 0xff];
     }
 
-    /** Part k: what a byte makes of the checksum when k bytes of zero follow; so eight bytes are eight look-ups. */
+    /** Builds the slicing-by-8 tables: table k holds the CRC of each byte followed by k zero bytes. */
     private static char[] table() {
         char[] table = new char[SLICES * 256];
         for (int i = 0; i < 256; i++) {
@@ -119,7 +119,7 @@ public final class Slots {
         return table;
     }
 
-    /** Returns the slot at which a SCAN cursor stands. */
+    /** Returns the slot that a SCAN cursor points to. */
     public static int ofCursor(long cursor) {
         return (int) (cursor >>> CURSOR_SHIFT) & (COUNT - 1);
     }

@@ -4,16 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a replica stands.
+ * The status of a replica.
  *
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be bootstrapped or
- *     added) or {@code error}
- * @param firstIndex of the log that is kept
- * @param appliedIndex last entry that was handed to the state machine, or that there was nothing to hand over of
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be bootstrapped or added) or
+ *     {@code error}
+ * @param firstIndex the first index of the retained log
+ * @param appliedIndex the last entry that was passed to the state machine, or skipped because it has no data for it
  * @param snapshotIndex last index in the newest snapshot, 0 = none
- * @param logBytes of the log that is kept on disk
- * @param followers on the leader: how far each other member is; else empty
- * @param problem why the replica takes no entries or is closed, for people; null = it is well
+ * @param logBytes the size of the retained log on disk
+ * @param followers on the leader, the progress of each other member; otherwise empty
+ * @param problem a message that explains why the replica rejects entries or is closed; null if it is healthy
  */
 public record GroupStatus(
         String role,
@@ -27,9 +27,9 @@ public record GroupStatus(
         long logBytes,
         List<Follower> followers,
         @Nullable String problem) {
-    /** @param lag entries behind the leader's last */
+    /** @param lag the number of entries by which the follower trails the leader's log */
     public record Follower(String peer, long matchIndex, long lag, boolean alive) {
-        /** Entries that may be on their way to a member that is up to date. */
+        /** The number of entries that may be in flight to a member that still counts as up to date. */
         public static final long LAG_MAX = 256;
 
         public boolean isUpToDate() {

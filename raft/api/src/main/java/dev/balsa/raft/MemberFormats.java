@@ -1,9 +1,9 @@
 package dev.balsa.raft;
 
 /**
- * Which entries the members of a group can read, see {@link StateMachine#entryFormat}. Immutable.
+ * The entry formats that a group's members can read; see {@link StateMachine#entryFormat}. Immutable.
  *
- * @param lowest of those that have answered
- * @param complete whether all have; one that is down has not
+ * @param lowest the lowest format among the members that responded
+ * @param complete whether all members responded; false if one is down
  */
 public record MemberFormats(int lowest, boolean complete) {}

@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a group needs to know. Immutable.
+ * The configuration of a group's replica. Immutable.
  *
- * @param directory of this group alone: log, metadata, snapshots
- * @param self this replica's Raft address {@code host:port}; it may change from one start to the next
- * @param initialPeers members when the group is bootstrapped; ignored once this replica is a member. Without {@code
- * self} in
- *     it the replica founds nothing and waits to be added
- * @param times hears how long the steps of the group take
+ * @param directory used only by this group, for its log, metadata and snapshots
+ * @param self this replica's Raft address {@code host:port}; it may change between starts
+ * @param initialPeers the members at bootstrap; ignored once this replica is a member. If the list lacks {@code self},
+ *     the replica does not bootstrap and waits to be added
+ * @param times listener for the duration of the group's steps
  */
 public record RaftConfig(
         String group,
@@ -27,23 +26,23 @@ public record RaftConfig(
         initialPeers = List.copyOf(initialPeers);
     }
 
-    /** Nobody hears how long its steps take. */
+    /** Creates a configuration without a listener for step durations. */
     public RaftConfig(String group, Path directory, String self, List<String> initialPeers, Elections elections,
             Log log,
             RaftLimits limits) {
         this(group, directory, self, initialPeers, elections, log, limits, StepTimes.NONE);
     }
 
-    /** A follower waits {@code timeoutMillis} for its leader, plus a random part of {@code spreadMillis}. */
+    /** The election timeout is {@code timeoutMillis} plus a random value of up to {@code spreadMillis}. */
     public record Elections(int timeoutMillis, int spreadMillis) {}
 
     /**
-     * How the log is kept.
+     * The log storage settings.
      *
      * @param store {@code segments} or {@code rocksdb}
-     * @param sync whether an entry is fsynced before it counts as written, asked for each batch (RocksDB: at the
-     *     start); votes and term are synced always
-     * @param inMemoryMaxBytes how much of the log's end is kept in memory for followers
+     * @param sync whether an entry is fsynced before it counts as written, read for each batch (RocksDB: at startup);
+     *     the vote and term are always synced
+     * @param inMemoryMaxBytes the size of the log tail that is cached in memory for followers
      */
     public record Log(String store, BooleanSupplier sync, long inMemoryMaxBytes) {}
 

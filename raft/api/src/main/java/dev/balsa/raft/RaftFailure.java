@@ -2,20 +2,20 @@ package dev.balsa.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a proposal or a read barrier did not succeed. Only {@link OutcomeUnknown} may still take effect. */
+/** The reason why a proposal or a read barrier failed. Only {@link OutcomeUnknown} may still take effect. */
 public sealed interface RaftFailure {
     /**
-     * Not appended, will never be applied: this replica does not lead. {@code leader} is the Raft address of the one
-     * that does, if known.
+     * Not appended, will never be applied: this replica is not the leader. {@code leader} is the leader's Raft address,
+     * if known.
      */
     record NotLeader(@Nullable String leader) implements RaftFailure {}
 
-    /** Not appended, will never be applied: too much is in flight. Try again later. */
+    /** Not appended, will never be applied: too many requests are in flight. Retry later. */
     record Busy(String reason) implements RaftFailure {}
 
-    /** Appended here, then leadership was lost: it may be applied some day, or never. */
+    /** Appended locally before leadership was lost: the entry may or may not be applied eventually. */
     record OutcomeUnknown(String reason) implements RaftFailure {}
 
-    /** Not appended, will never be applied: the group is closed or broken (e.g. its disk is full). */
+    /** Not appended, will never be applied: the group is closed or has failed (e.g. its disk is full). */
     record Closed(String reason) implements RaftFailure {}
 }

@@ -5,35 +5,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** One replica of one Raft group: the door to replication. Thread-safe. */
+/** One replica of one Raft group, and the entry point to replication. Thread-safe. */
 public interface RaftGroup extends AutoCloseable {
     /** Name of the group, the same on all its replicas. */
     String name();
 
     /**
-     * Appends {@code entry} on the leader and replicates it. Never blocks. {@code proposal} comes back with {@link
-     * StateMachine#apply} or is told its failure.
+     * Appends {@code entry} on the leader and replicates it. Never blocks. {@code proposal} is either passed to
+     * {@link StateMachine#apply} or notified of its failure.
      *
-     * @param entry not changed by anyone afterwards
+     * @param entry must not be modified afterwards
      */
     void propose(ByteBuffer entry, Proposal proposal);
 
     /**
-     * A linearizable read barrier: calls back when this replica has handed every entry that was committed before this
-     * call to {@link StateMachine#apply}. Works on followers too (they ask the leader). One call is one ReadIndex
-     * round: callers share rounds among their reads.
+     * A linearizable read barrier: calls back when this replica has passed every entry that was committed before this
+     * call to {@link StateMachine#apply}. Also works on followers, which ask the leader. Each call is one ReadIndex
+     * round, so callers batch their reads.
      */
     void readIndex(ReadDone done);
 
     /**
-     * Whether this replica leads as the only voter: then nobody else can have answered anything, and a read needs no
-     * barrier. Cheap; asked for every read.
+     * Returns whether this replica is the leader and only voter. No other replica can then have acknowledged a write,
+     * so reads need no barrier. Cheap; called for every read.
      */
     default boolean leadsAlone() {
         return false;
     }
 
-    /** The end of a read barrier; called once, on any thread; must return at once and not throw. */
+    /** The callback of a read barrier. Called once, on any thread; must not block or throw. */
     interface ReadDone {
         void ready(long index);
 
@@ -42,18 +42,15 @@ public interface RaftGroup extends AutoCloseable {
 
     Leadership leadership();
 
-    /** Figures for people and metrics. Cheap, may be slightly behind. */
+    /** Returns the status for operators and metrics. Cheap; may be slightly stale. */
     GroupStatus status();
 
-    /**
-     * Starts a snapshot and the compaction of the log that follows. Ends exceptionally if there is one already or it
-     * fails.
-     */
+    /** Starts a snapshot, followed by log compaction. Completes exceptionally if one is in progress or it fails. */
     CompletableFuture<Void> snapshot();
 
     /**
-     * Hands leadership to {@code peer}; completes with true only when that peer (or another) really leads, false if
-     * nothing changed in time.
+     * Transfers leadership to {@code peer}. Completes with true only when that peer (or another) has become leader, and
+     * with false if leadership did not change in time.
      */
     CompletableFuture<Boolean> transferLeadership(String peer);
 
@@ -64,25 +61,25 @@ public interface RaftGroup extends AutoCloseable {
     CompletableFuture<Void> removePeer(String peer);
 
     /**
-     * Which members the group is to have: their ids by their addresses; empty: they stay as they are. Told to every
-     * replica, {@link #changeMembers} does it.
+     * Sets the desired members, as ids by address; an empty map leaves the membership unchanged. It is set on every
+     * replica and reconciled by {@link #changeMembers}.
      */
     default void setDesiredMembers(Map<String, String> idsByAddress) {}
 
-    /** Whether {@link #changeMembers} would have nothing to do. */
+    /** Returns whether {@link #changeMembers} would have nothing to do. */
     default boolean hasDesiredMembers() {
         return true;
     }
 
     /**
-     * On the leader: adds or removes one member if others are desired. Completes when that is done, or there is nothing
-     * to do; fails if it cannot be done now.
+     * On the leader: adds or removes one member if the membership differs from the desired one. Completes when the
+     * change is done or none is needed; fails if it is not currently possible.
      */
     default CompletableFuture<Void> changeMembers() {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Asks all members which entries they can read. Nobody is asked by a log that is all in this process. */
+    /** Queries the entry formats that all members can read. A purely in-process log has no members to query. */
     default CompletableFuture<MemberFormats> memberFormats() {
         return CompletableFuture.completedFuture(new MemberFormats(Integer.MAX_VALUE, true));
     }

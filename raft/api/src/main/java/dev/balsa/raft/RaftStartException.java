@@ -1,6 +1,6 @@
 package dev.balsa.raft;
 
-/** A replica cannot start: its message names what is damaged (file, offset) and says what to do. */
+/** Thrown when a replica cannot start. The message names the corrupt data (file, offset) and the remedy. */
 public final class RaftStartException extends RuntimeException {
     public RaftStartException(String message, Throwable cause) {
         super(message, cause);

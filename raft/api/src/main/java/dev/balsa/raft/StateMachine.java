@@ -5,70 +5,68 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group replicates into. All methods but {@link #failed} and {@link #hasCapacity} are called one after the
- * other, on whatever thread has learned that there is something to apply; none may throw. {@code apply} may wait
- * briefly when the receiver is behind (that is the back-pressure of a replay), but not after {@code hasRoom} has said
- * yes.
+ * The replicated state machine of a group. All methods except {@link #failed} and {@link #hasCapacity} are called
+ * sequentially, on whichever thread finds entries to apply; none may throw. {@code apply} may block briefly when the
+ * consumer is behind (back-pressure during a replay), but not after {@code hasCapacity} has returned true.
  */
 public interface StateMachine {
     /**
-     * The committed entry {@code index}. Called once for each entry that was proposed, in the order of the indexes
-     * (indexes that the group uses for itself are missing).
+     * Applies the committed entry {@code index}. Called once for each proposed entry, in index order; the indexes of
+     * Raft's internal entries are skipped.
      *
-     * @param data the entry's bytes, not changed afterwards; may be kept
-     * @param proposal what was given to {@link RaftGroup#propose} on this replica, or null if it was proposed elsewhere
-     *     or before a restart
+     * @param data the entry's bytes, which never change and may be retained
+     * @param proposal the object given to {@link RaftGroup#propose} on this replica, or null if the entry was proposed
+     *     elsewhere or before a restart
      */
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal);
 
     /**
-     * Whether {@link #apply} takes so many entries of so many bytes in all without waiting. If not, a thread that may
-     * wait calls it.
+     * Returns whether {@link #apply} accepts this many entries and total bytes without blocking. If not, it is called
+     * on a thread that may block.
      */
     default boolean hasCapacity(int entries, long bytes) {
         return true;
     }
 
-    /** Whether entries that {@link #apply} has taken a while ago are still waiting to run. Any thread may ask. */
+    /** Returns whether entries passed to {@link #apply} a while ago have yet to run. Called from any thread. */
     default boolean isBehind() {
         return false;
     }
 
     /**
-     * Writes the state after all entries applied so far into files in {@code directory}. Takes the view now, writes it
-     * in the background, and calls {@code done} once from any thread when every file is on disk (fsynced).
+     * Writes the state after all entries applied so far into files in {@code directory}. Captures a view immediately,
+     * writes it in the background, and calls {@code done} once, from any thread, when every file is fsynced.
      */
     void save(Path directory, SnapshotDone done);
 
     /**
-     * Replaces the state by the files in {@code directory}, up to {@code lastIndex}. Returns when it is done. False:
-     * the snapshot is damaged or unreadable. What it throws is no fault of the files, such as a lack of memory.
+     * Replaces the state with the snapshot in {@code directory}, which ends at {@code lastIndex}. Blocks until it is
+     * loaded. Returns false if the snapshot is corrupt or unreadable. An exception means that the cause is not the
+     * files, such as a lack of memory.
      */
     boolean load(Path directory, long lastIndex, long lastTerm);
 
-    /**
-     * This replica leads from now on; everything committed before has been applied. May be repeated in the same term.
-     */
+    /** Called when this replica becomes leader and has applied all earlier commits. May be repeated in a term. */
     void leaderStart(long term);
 
-    /** This replica leads no longer. */
+    /** Called when this replica steps down as leader. */
     void leaderStop(RaftFailure reason);
 
     /**
-     * This replica follows {@code leader} (a Raft address {@code host:port}) now. Again, on any thread, when that one
-     * has moved.
+     * Called when this replica starts to follow {@code leader} (a Raft address {@code host:port}). Called again, on any
+     * thread, when that leader's address changes.
      */
     void following(String leader, long term);
 
-    /** The newest version of entries that this program can read; a leader sends no newer ones while a member cannot. */
+    /** The newest entry format that this program can read. A leader uses no format that a member cannot read. */
     default int entryFormat() {
         return 1;
     }
 
-    /** The group cannot go on in this process: end it, fast and cleanly. Called from any thread. */
+    /** Called from any thread when the group cannot continue. The process should shut down quickly and cleanly. */
     void failed(Throwable cause);
 
-    /** The end of a snapshot. */
+    /** The completion callback of a snapshot. */
     interface SnapshotDone {
         /** @param fileNames the files written, relative to the directory */
         void saved(java.util.List<String> fileNames);

@@ -1,15 +1,15 @@
 package dev.balsa.raft;
 
-/** Hears how long the steps of a group take, in nanoseconds. Called on many threads; must return at once. */
+/** Listener for the duration of a group's steps, in nanoseconds. Called on many threads; must not block. */
 public interface StepTimes {
     StepTimes NONE = new StepTimes() {};
 
-    /** The end of the log was brought to this replica's disk. */
+    /** Called when the log tail has been synced to this replica's disk. */
     default void synced(long nanos) {}
 
-    /** An entry that was proposed here is committed, and its turn to be applied has come. */
+    /** Called when an entry proposed here is committed and is next to be applied. */
     default void committed(long nanos) {}
 
-    /** A majority has confirmed that this replica may answer reads. */
+    /** Called when a quorum has confirmed that this replica may serve reads. */
     default void confirmed(long nanos) {}
 }

@@ -2,31 +2,31 @@ package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.resp.Args;
 
-/** Serves commands: a slot group of this process, a remote node, or the process's own administration. */
+/** Executes commands: a local slot group, a remote node, or the administrative commands of this process. */
 public interface Backend {
     /**
-     * Takes a request and answers it later (or at once), exactly once, through {@link Request}. Called on the request's
-     * event loop. Never blocks, never throws.
+     * Submits a request, which is completed exactly once through {@link Request}, possibly before this method returns.
+     * Called on the request's event loop. Never blocks or throws.
      *
-     * @param args valid only during this call: what is kept is copied
+     * @param args valid only during this call; the backend copies what it retains
      */
     void submit(Request request, Args args);
 
-    /** Whether a script has run here for long, so that others hear BUSY. From any thread, cheap. */
+    /** True if a long-running script makes other clients get BUSY. Cheap and thread-safe. */
     default boolean isBusy() {
         return false;
     }
 
-    /** Whether memory is full and nothing may be evicted: then nothing is queued for EXEC. From any thread, cheap. */
+    /** True if memory is full and no key can be evicted, so commands are not queued for EXEC. Cheap and thread-safe. */
     default boolean isFull() {
         return false;
     }
 
     /**
-     * A request that may be waiting is to wait no longer, as {@link Request#unblocked} says by now. It is answered as
-     * any other, with what it waited for if that came first. Called on the request's event loop.
+     * Unblocks a request that may be blocked; {@link Request#unblocked} is already set. The request completes as usual,
+     * with the awaited data if that arrived first. Called on the request's event loop.
      *
-     * @return whether requests are served here whose waiting can be ended
+     * @return whether this backend serves requests that can be unblocked
      */
     default boolean unblock(Request request) {
         return false;

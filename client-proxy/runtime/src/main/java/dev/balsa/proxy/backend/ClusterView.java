@@ -3,38 +3,36 @@ package dev.balsa.proxy.backend;
 import dev.balsa.proto.cluster.ClusterMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a frontend sees of the cluster. Thread-safe: called on every event loop, for every command, so it must be cheap.
- */
+/** A frontend's view of the cluster. Thread-safe. Called on every event loop for every command, so it must be cheap. */
 public interface ClusterView {
-    /** The newest map known. */
+    /** The latest known cluster map. */
     ClusterMap map();
 
-    /** The same map, ready for look-up. */
+    /** The same map, indexed by slot. */
     SlotMap slots();
 
-    /** For plain clients: a backend that reaches the group's leader wherever it is; null if there is no such group. */
+    /** For non-cluster clients: a backend that routes to the group's leader; null if there is no such group. */
     @Nullable Backend backend(int group);
 
-    /** For cluster-aware clients: the replica in this process, leading or not; null if there is none. */
+    /** For cluster-aware clients: the local replica, leader or not; null if there is none. */
     @Nullable Backend local(int group);
 
-    /** Whether this process leads the group, as far as it knows. */
+    /** Returns whether this process believes that it is the group's leader. */
     boolean leadsHere(int group);
 
-    /** Whether a cluster address is that of this process. */
+    /** Returns whether a cluster address belongs to this process. */
     default boolean isHere(String address) {
         return false;
     }
 
-    /** Whether this process is a node: messages to channels are published in nodes. */
+    /** Returns whether this process is a node. Pub/Sub messages are published on nodes. */
     default boolean isNode() {
         return true;
     }
 
     /**
-     * Whether clients that follow the map bring commands for a slot to this process although another group has it by
-     * now: they are passed on until the map says so.
+     * Returns whether cluster-aware clients still send this process commands for a slot that has migrated to another
+     * group. Such commands are forwarded until the map is updated.
      */
     default boolean passesOn(int slot) {
         return false;

@@ -24,7 +24,7 @@ public final class InternalRequest implements Request {
         this.callback = callback;
     }
 
-    /** Creates a request that stands in for a client's, with the same identity and blocking state. */
+    /** Creates a request that replaces a client's request, with the same identity and blocking state. */
     public static InternalRequest intercepting(Request client, Consumer<Response> callback) {
         InternalRequest request = new InternalRequest(client.spec(), client.loop(), callback);
         request.client = client;

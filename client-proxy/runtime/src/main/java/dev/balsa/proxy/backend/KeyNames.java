@@ -4,11 +4,11 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** The keys that a request names. Reused; owned by one thread. */
+/** Extracts the key names of a request. Reusable; owned by one thread. */
 public final class KeyNames {
     private final Keys keys = new Keys();
 
-    /** Adds copies of them; none if the arguments do not fit the command. */
+    /** Adds copies of the keys; none if the arguments are invalid for the command. */
     public void addTo(List<byte[]> names, CommandEntry entry, Args args) {
         keys.find(entry.spec(), args);
         for (int i = 0; i < keys.count(); i++) {

@@ -6,15 +6,15 @@ import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import java.util.Arrays;
 
-/** Where the keys of a request stand. Reused; owned by one thread. */
+/** The argument positions of a request's keys. Reusable; owned by one thread. */
 public final class Keys {
     private int[] positions = new int[16];
     private int count;
     private final KeySink sink = this::add;
 
     /**
-     * Finds the keys; at most the first if the arguments do not fit the command, which whoever executes it complains
-     * of. PFMERGE with one key is such a one for Redis, and runs all the same.
+     * Finds the keys. If the arguments are invalid for the command, finds at most the first key and leaves the error to
+     * the executor. Redis' key specs reject PFMERGE with one key in this way, although the command runs.
      */
     public void find(CommandSpec spec, Args args) {
         count = 0;

@@ -1,21 +1,21 @@
 package dev.balsa.proxy.backend;
 
-/** Who leads which group, as far as is known, and what the links learn of it. Thread-safe. */
+/** The known leader of each group. Links report leader changes here. Thread-safe. */
 public interface LeaderSource {
     /** Cluster address {@code host:port} of the group's leader, empty if none is known. Called for every request. */
     String leaderAddress(int group);
 
-    /** Whether this process leads the group itself. */
+    /** Returns whether this process is the group's leader. */
     default boolean leadsHere(int group) {
         return false;
     }
 
-    /** A node answered MOVED: {@code address} leads the group, it says. */
+    /** Reports a MOVED reply that names {@code address} as the group's leader. */
     void moved(int group, String address);
 
-    /** The node at {@code address} may know of slots that have moved. */
+    /** Reports that the node at {@code address} may have a newer slot assignment. */
     default void slotsDiffer(String address) {}
 
-    /** The node at {@code address}, taken for the group's leader, cannot be reached or leads it no more. */
+    /** Reports that the presumed leader at {@code address} is unreachable or is no longer the leader. */
     void suspect(int group, String address);
 }

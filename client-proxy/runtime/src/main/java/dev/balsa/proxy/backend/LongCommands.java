@@ -4,8 +4,8 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 
 /**
- * Writes so long that others must not stand behind them: each has a link of its own, and its client's later commands
- * wait until it is answered. Pure functions.
+ * Identifies writes that are large enough to cause head-of-line blocking. Each gets a dedicated link, and its client's
+ * later commands wait for its reply. Pure functions.
  */
 public final class LongCommands {
     private static final int SHORT_MAX_BYTES = 1 << 20;
@@ -16,7 +16,7 @@ public final class LongCommands {
         return spec.isWrite() && bytes(args) > SHORT_MAX_BYTES;
     }
 
-    /** How long a request is. */
+    /** Returns the size of a request in bytes. */
     public static long bytes(Args args) {
         if (args.isRespArray()) {
             return (long) args.end() - args.start();

@@ -1,9 +1,9 @@
 package dev.balsa.proxy.backend;
 
-/** What the clients of a listener know of the cluster. */
+/** The kind of client that a listener serves. */
 public enum Mode {
-    /** Nothing: every command is brought to where it belongs. */
+    /** Non-cluster clients: every command is routed to its group. */
     PLAIN,
-    /** They follow MOVED. */
+    /** Cluster-aware clients, which follow MOVED redirections. */
     CLUSTER
 }

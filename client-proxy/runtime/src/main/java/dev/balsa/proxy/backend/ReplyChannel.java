@@ -13,6 +13,6 @@ public interface ReplyChannel {
     /** Reports that the request may or may not take effect. A write must not be retried. */
     void outcomeUnknown(String reason);
 
-    /** Restarts the routing timeout ahead of a refusal, because the request has spent its time at a leader. */
+    /** Restarts the routing timeout before a refusal, because the request spent its time waiting at a leader. */
     default void restartTimeout() {}
 }

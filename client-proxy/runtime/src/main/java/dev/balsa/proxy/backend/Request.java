@@ -3,82 +3,85 @@ package dev.balsa.proxy.backend;
 import dev.balsa.proto.internal.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** A command on its way to a backend. The methods here are optional: they serve streamed replies and blocking. */
+/** A command submitted to a backend. The methods here are optional: they support streamed replies and blocking. */
 public interface Request extends RequestContext, ReplyChannel {
-    /** Has it told, on the request's loop, when its reply is on its way to the client. Before it is answered. */
+    /** Registers a listener that runs on the request's loop once the reply is sent. Call it before completion. */
     default void whenSent(Runnable listener) {}
 
-    /** Whether the reply may come in parts. */
+    /** Returns whether the reply may be streamed in parts. */
     default boolean takesParts() {
         return false;
     }
 
     /**
-     * A part of the reply, from its beginning on, copied or written before this method returns; {@link #reply} gives
-     * the last one. Only where {@link #takesParts} says so; after the first part {@link #notExecuted} must not be
-     * called.
+     * Delivers the next part of the reply, which is copied or written before this method returns; {@link #reply}
+     * delivers the last part. Allowed only if {@link #takesParts} is true. After the first part, {@link #notExecuted}
+     * must not be called.
      *
-     * @param rest told, from the request's loop, that the next part is wanted
+     * @param rest called on the request's loop to request the next part
      */
     default void replyPart(byte[] bytes, int offset, int length, Rest rest) {
-        throw new UnsupportedOperationException("this request takes its reply as a whole");
+        throw new UnsupportedOperationException("this request does not support streamed replies");
     }
 
-    /** What follows a part of a reply. One of the two is called, once for each part; thread-safe. */
+    /** Flow control for a streamed reply. Either next or cancel is called, once for each part. Thread-safe. */
     interface Rest {
-        /** The next part is wanted. */
+        /** Requests the next part. */
         void next();
 
-        /** Nobody wants the rest. An answer that is on its way already is dropped. */
+        /** Cancels the rest of the reply. Data already in transit is dropped. */
         void cancel();
 
         /**
-         * Whether it is on its way already, so that holding it up costs more than room for a part of it: then the next
-         * part is wanted before the client has taken this one.
+         * Returns whether the rest is already in transit, so that delaying it costs more than buffering a part. If so,
+         * the next part is requested before the client has consumed this one.
          */
         default boolean isUnderWay() {
             return false;
         }
     }
 
-    /** It has begun to wait for what other clients do. From any thread. */
+    /** Reports that the request is blocked, waiting for other clients. Called from any thread. */
     default void waits() {}
 
     /**
-     * How its waiting is to end although it was not served, null while it may wait. The backend is told with
-     * {@link Backend#unblock}.
+     * Returns how the request must be unblocked without being served, or null while it may stay blocked. The backend is
+     * notified through {@link Backend#unblock}.
      */
     default @Nullable Unblock unblocked() {
         return null;
     }
 
-    /** How a blocking command ends that was not served. */
+    /** The outcome of a blocking command that is unblocked without being served. */
     enum Unblock {
-        /** As when its time is over. */
+        /** The same reply as after a timeout. */
         TIMEOUT,
-        /** With the error of CLIENT UNBLOCK. */
+        /** The error of CLIENT UNBLOCK. */
         ERROR,
-        /** In any way: the client is no longer there. */
+        /** Any outcome: the client has disconnected. */
         GONE
     }
 
-    /** Why a request was refused. */
+    /** The reason for a refusal. */
     sealed interface Refusal {
         /**
-         * Another replica leads, or none does now; {@code leader} is its cluster address {@code host:port}, or empty.
+         * This replica is not the leader; {@code leader} is the leader's cluster address {@code host:port}, or empty.
          */
         record NotLeader(String leader) implements Refusal {}
 
         /**
-         * The group does not hold a slot of its keys: it is on its way to another group, or there by now. The frontend
-         * looks anew whose it is, and asks there.
+         * A slot of the request's keys is migrating, or has migrated, to another group. The frontend looks up the owner
+         * again and retries there.
          */
         record Migrating(int slot) implements Refusal {}
 
-        /** Too much is in flight; waiting helps. */
+        /** Too many requests are in flight; a later retry can succeed. */
         record Busy(String reason) implements Refusal {}
 
-        /** This process cannot serve it (closing, disk full); {@code errorLine} is the reply, without the minus. */
+        /**
+         * This process cannot serve the request (closing, disk full); {@code errorLine} is the reply, without the
+         * minus.
+         */
         record Unavailable(String errorLine) implements Refusal {}
 
         /** Returns the error, without its minus, for a request that is not retried. */

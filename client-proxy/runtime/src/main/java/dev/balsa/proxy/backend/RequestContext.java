@@ -39,27 +39,27 @@ public interface RequestContext {
         return 0;
     }
 
-    /** Whether a follower may serve the request: a read in a {@code READONLY} session. */
+    /** True if a follower may serve the request: a read in a {@code READONLY} session. */
     default boolean followerMayServe() {
         return false;
     }
 
-    /** Whether an earlier write of the connection to this group may be in flight, which a read must not overtake. */
+    /** True if an earlier write of the connection to this group may be in flight; a read must not overtake it. */
     default boolean followsWrite() {
         return false;
     }
 
-    /** Whether the client has enabled CLIENT TRACKING. */
+    /** True if the client has enabled CLIENT TRACKING. */
     default boolean tracksKeys() {
         return false;
     }
 
-    /** Whether the client has enabled CLIENT NO-TOUCH. */
+    /** True if the client has enabled CLIENT NO-TOUCH. */
     default boolean isNoTouch() {
         return false;
     }
 
-    /** Returns a recent reading of {@code System.nanoTime()}, which saves the backend one, or 0. */
+    /** Returns a recent value of {@code System.nanoTime()}, which saves the backend a call, or 0. */
     default long readNanos() {
         return 0;
     }

@@ -4,7 +4,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a request as a value; see {@link ReplyChannel}. */
+/** The outcome of a request as a value; see {@link ReplyChannel}. */
 public sealed interface Response {
     /** A reply, which may be an error. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.

@@ -1,34 +1,34 @@
 package dev.balsa.proxy.backend;
 
-/** Settings that may change at any time. */
+/** Routing settings, which may change at any time. */
 public interface RouteLimits {
-    /** How long a request waits for a group to have a leader. */
+    /** The time for which a request waits for its group to have a leader. */
     long routeTimeoutMillis();
 
-    /** How long a request waits while too much is in flight. */
+    /** The time for which a request waits while too many requests are in flight. */
     long busyWaitMillis();
 
-    /** How long a write whose leader is lost waits to hear what became of it. */
+    /** The timeout for recovering the outcome of a write whose leader was lost. */
     default long resumeWritesMillis() {
         return 0;
     }
 
-    /** Whether commands run whose keys belong to several groups. */
+    /** True if cross-group commands are allowed. */
     default boolean spansGroups() {
         return false;
     }
 
-    /** Whether even those are atomic over several groups that could be split. */
+    /** True if even the cross-group commands that could be split by group run atomically. */
     default boolean splitsNothing() {
         return false;
     }
 
-    /** How many databases there are. */
+    /** The number of databases. */
     default int databases() {
         return 16;
     }
 
-    /** The most bytes of remote values in a cross-group transaction. */
+    /** The maximum size of the remote values in a cross-group transaction, in bytes. */
     default int crossGroupMaxBytes() {
         return 64 << 20;
     }

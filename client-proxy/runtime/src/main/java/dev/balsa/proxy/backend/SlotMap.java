@@ -5,7 +5,7 @@ import dev.balsa.proto.slot.Slots;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
-/** The groups of a cluster map, ready for look-up by slot. Immutable. */
+/** The groups of a cluster map, indexed by slot. Immutable. */
 public final class SlotMap {
     /** No group, or no slot. */
     public static final int NONE = -1;
@@ -37,7 +37,7 @@ public final class SlotMap {
         return groupOfSlot[slot];
     }
 
-    /** The group that has a key, or {@link #NONE}. */
+    /** The group that owns a key, or {@link #NONE}. */
     public int groupOf(byte[] key) {
         return groupOfSlot[Slots.slot(key, 0, key.length)];
     }

@@ -5,13 +5,13 @@ import dev.balsa.proto.resp.Args;
 import java.util.stream.IntStream;
 
 /**
- * Where the words of XREAD and XREADGROUP stand. Immutable.
+ * The argument positions of XREAD and XREADGROUP. Immutable.
  *
- * @param streams how many are named; 0: it is malformed
- * @param blockMillis below 0: it does not wait
+ * @param streams the number of streams; 0 if the command is malformed
+ * @param blockMillis negative if the command does not block
  */
 public record StreamRead(int keysAt, int streams, long blockMillis) {
-    /** How the keys of the groups' changes begin; they are no streams of the keyspace. */
+    /** The key prefix of the groups' change feeds, which are not streams in the keyspace. */
     public static final String FEED = "balsa:feed:";
 
     public static StreamRead of(Args args) {
@@ -25,7 +25,7 @@ public record StreamRead(int keysAt, int streams, long blockMillis) {
         return new StreamRead(i + 1, behind % 2 == 0 ? behind / 2 : 0, block);
     }
 
-    /** Whether it is an XREAD that means the same when it is sent again. */
+    /** Returns whether the command is an XREAD that has the same meaning when it is retried. */
     public static boolean mayBeRepeated(CommandSpec spec, Args args) {
         return spec.name().equals("xread") && !of(args).hasRelativeId(args);
     }
@@ -34,7 +34,7 @@ public record StreamRead(int keysAt, int streams, long blockMillis) {
         return keysAt + streams;
     }
 
-    /** Whether an id means something else when it is sent again later. */
+    /** Returns whether an ID is relative ({@code $} or {@code +}), so that a retry would change its meaning. */
     public boolean hasRelativeId(Args args) {
         return IntStream.range(idsAt(), idsAt() + streams).mapToObj(args::text)
                 .anyMatch(id -> id.equals("$") || id.equals("+"));

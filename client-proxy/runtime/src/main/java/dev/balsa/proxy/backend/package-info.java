@@ -1,4 +1,4 @@
-/** What serves commands, here or elsewhere, what it is asked, and what a frontend sees of the cluster. */
+/** Local and remote backends that execute commands, their requests, and the frontend's view of the cluster. */
 @NullMarked
 package dev.balsa.proxy.backend;
 

@@ -3,13 +3,13 @@ package dev.balsa.proxy.latency;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts durations in buckets whose width grows with the duration: eight to each power of two, so a percentile is at
- * most 12% too high. Thread-safe by atomic additions; recording allocates nothing.
+ * A latency histogram with logarithmic buckets: eight per power of two, so a percentile is at most 12% too high.
+ * Thread-safe through atomic additions; recording does not allocate.
  */
 public final class LatencyBuckets {
     private static final int SUB_BITS = 3;
     private static final int SUBS = 1 << SUB_BITS;
-    /** Up to 2^41 ns, more than half an hour; longer ones count there. */
+    /** Covers up to 2^41 ns, more than half an hour; longer durations count in the last bucket. */
     private static final int POWERS = 42;
 
     private final AtomicLongArray counts = new AtomicLongArray(POWERS * SUBS);
@@ -18,13 +18,13 @@ public final class LatencyBuckets {
         counts.getAndIncrement(bucket(nanos));
     }
 
-    /** As {@link #record}, for the only thread that records here. */
+    /** Like {@link #record}, for a histogram with a single writer thread. */
     public void recordAlone(long nanos) {
         int at = bucket(nanos);
         counts.setOpaque(at, counts.getPlain(at) + 1);
     }
 
-    /** Adds what others have counted. */
+    /** Adds the counts of another histogram. */
     public void add(LatencyBuckets more) {
         for (int i = 0; i < counts.length(); i++) {
             counts.addAndGet(i, more.counts.get(i));
@@ -39,7 +39,7 @@ public final class LatencyBuckets {
         return sum;
     }
 
-    /** The duration in nanoseconds that {@code fraction} of all do not exceed; 0 when there is none. */
+    /** The duration in nanoseconds that {@code fraction} of the samples do not exceed; 0 if there are no samples. */
     public long percentile(double fraction) {
         long total = count();
         long wanted = Math.max(1, (long) Math.ceil(total * fraction));
@@ -53,7 +53,7 @@ public final class LatencyBuckets {
         return 0;
     }
 
-    /** How many took at most {@code nanos}, rounded to buckets. */
+    /** The number of samples of at most {@code nanos}, rounded to buckets. */
     public long atMost(long nanos) {
         int last = bucket(nanos);
         long sum = 0;
@@ -63,7 +63,7 @@ public final class LatencyBuckets {
         return sum;
     }
 
-    /** All durations together, taking each for the middle of its bucket: about right. */
+    /** The approximate sum of all durations, using the midpoint of each bucket. */
     public double seconds() {
         double nanos = 0;
         for (int i = 0; i < counts.length(); i++) {

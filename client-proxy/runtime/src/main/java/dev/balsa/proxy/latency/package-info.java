@@ -1,4 +1,4 @@
-/** How long things take, counted. Knows nothing of what they are. */
+/** General-purpose latency histograms. */
 @NullMarked
 package dev.balsa.proxy.latency;
 

@@ -68,7 +68,7 @@ public final class SessionRecovery {
         links.countSessions(group, more);
     }
 
-    /** Allows the group to drop the replies up to a number. After a failure it only keeps them longer. */
+    /** Allows the group to drop the replies up to a sequence number. If this fails, it only keeps them longer. */
     public void acknowledge(String leader, int group, long session, long number) {
         var _ = links.ask(leader, InternalCommand.GROUP.args(group, Verb.ACKNOWLEDGE.encode(session, number)));
     }
@@ -167,7 +167,7 @@ public final class SessionRecovery {
                 write.channel.restartTimeout();
                 write.channel.notExecuted(new Request.Refusal.NotLeader(""), write.args);
             } else {
-                write.channel.outcomeUnknown(reason + ", and what it was answered is not known");
+                write.channel.outcomeUnknown(reason + ", and the reply could not be recovered");
             }
         }
     }

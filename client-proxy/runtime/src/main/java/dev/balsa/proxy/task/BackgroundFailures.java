@@ -17,7 +17,7 @@ public final class BackgroundFailures {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> record("thread " + thread.getName(), failure));
     }
 
-    /** Wraps a periodic task. An executor would cancel it after an exception, without a word. */
+    /** Wraps a periodic task, which an executor would otherwise cancel silently after an exception. */
     public static Runnable guarded(String name, Runnable task) {
         return () -> {
             try {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this process has memory for a script that goes on allocating. Garbage does not count. Stateless. */
+/** Checks whether the heap has space for a script that keeps allocating. Garbage counts as free. Stateless. */
 public final class FreeHeap {
     private static final Set<String> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -22,14 +22,14 @@ public final class FreeHeap {
     private FreeHeap() {}
 
     /**
-     * Whether most of the heap stays free for everything else. What a script keeps makes collections long, and objects
-     * take up to twice what it is charged for them.
+     * Returns whether most of the heap would remain free for other uses. Objects that a script retains lengthen
+     * collections, and they take up to twice the size that the script is charged for.
      */
     public static boolean has(long bytes) {
         if (isLeft(bytes)) {
             return true;
         }
-        // Most collections leave old garbage where it is. Only one of the whole heap tells how much of it there was.
+        // Most collections leave old garbage in place. Only a full collection shows how much is live.
         System.gc();
         return isLeft(bytes);
     }

@@ -33,8 +33,8 @@ import org.bouncycastle.util.IPAddress;
 
 /**
  * A certificate authority for trial clusters and tests. It lives as long as this object, because its key is never
- * written. Certificates are X.509 version 3 over P-256, with what strict verifiers ask for (RFC 5280). Used by one
- * thread.
+ * written. Certificates are X.509 version 3 over P-256, with the extensions that strict verifiers require (RFC 5280).
+ * Used by one thread.
  */
 public final class CertificateAuthority {
     private static final Duration BACK = Duration.ofDays(1);
@@ -45,7 +45,7 @@ public final class CertificateAuthority {
     private final KeyPair keys;
     private final String certificate;
 
-    /** @param validity of all certificates, from now on */
+    /** @param validity the lifetime of all certificates, starting now */
     public CertificateAuthority(String name, Duration validity) {
         this.name = name;
         this.validity = validity;
@@ -53,7 +53,7 @@ public final class CertificateAuthority {
         this.certificate = sign(name, keys.getPublic(), true, List.of());
     }
 
-    /** Its own certificate, in PEM. */
+    /** The CA's own certificate, in PEM. */
     public String certificate() {
         return certificate;
     }
@@ -75,7 +75,7 @@ public final class CertificateAuthority {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has P-256", e);
+            throw new IllegalStateException("cannot generate a P-256 key pair", e);
         }
     }
 
@@ -104,7 +104,7 @@ public final class CertificateAuthority {
                     builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                     .getEncoded());
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new IllegalStateException("every JDK signs with P-256", e);
+            throw new IllegalStateException("cannot sign a certificate with P-256", e);
         }
     }
 

@@ -46,11 +46,11 @@ final class Pem {
                 found.add(new JcaX509CertificateConverter().getCertificate(block instanceof X509TrustedCertificateBlock
                         trusted ? trusted.getCertificateHolder() : (X509CertificateHolder) block));
             } catch (CertificateException | ClassCastException e) {
-                throw new IOException("a certificate in it cannot be read: " + e.getMessage(), e);
+                throw new IOException("cannot parse a certificate: " + e.getMessage(), e);
             }
         }
         if (found.isEmpty()) {
-            throw new IOException("no certificate in it");
+            throw new IOException("the file contains no certificate");
         }
         return found;
     }
@@ -59,7 +59,7 @@ final class Pem {
     static PrivateKey privateKey(Path file, String password) throws IOException {
         List<Object> blocks = read(file, "PRIVATE KEY");
         if (blocks.isEmpty()) {
-            throw new IOException("no private key in it");
+            throw new IOException("the file contains no private key");
         }
         PrivateKeyInfo key = switch (blocks.getFirst()) {
             case PrivateKeyInfo plain -> plain;
@@ -73,7 +73,7 @@ final class Pem {
                 // The next factory may accept it.
             }
         }
-        throw new IOException("its key is none of " + ALGORITHMS);
+        throw new IOException("unsupported key algorithm, expected one of " + ALGORITHMS);
     }
 
     /** Parses the blocks whose type ends with these words, and skips all others as OpenSSL does. */
@@ -82,15 +82,15 @@ final class Pem {
             throw new IOException("No such file or directory");
         }
         if (Files.size(file) > FILE_BYTES_MAX) {
-            throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
+            throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
         }
-        // The parser wants each boundary on a line of its own, without indentation or a byte order mark.
+        // The parser requires each boundary on a line of its own, without indentation or a byte order mark.
         String text = Files.readString(file, StandardCharsets.ISO_8859_1)
                 .replaceAll("\\s*(-----(BEGIN|END) [A-Z0-9 ]+-----)\\s*", "\n$1\n");
         try (Parser parser = new Parser(text)) {
             return parser.readAll(type);
         } catch (RuntimeException malformed) {
-            throw new IOException("it is no valid PEM: " + malformed.getMessage(), malformed);
+            throw new IOException("invalid PEM: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -110,13 +110,13 @@ final class Pem {
         }
     }
 
-    /** A class of its own, so that the large provider is loaded for encrypted keys only. */
+    /** A separate class, so that the large provider is loaded only for encrypted keys. */
     private static final class Decryption {
         private static final Provider PROVIDER = new BouncyCastleProvider();
 
         static PrivateKeyInfo decrypt(Object key, String password) throws IOException {
             if (password.isEmpty()) {
-                throw new IOException("its key is encrypted: tls-key-file-pass is missing");
+                throw new IOException("the key is encrypted, but tls-key-file-pass is not set");
             }
             try {
                 if (key instanceof PEMEncryptedKeyPair traditional) {
@@ -129,8 +129,8 @@ final class Pem {
                         new JcePKCSPBEInputDecryptorProviderBuilder().setProvider(PROVIDER)
                                 .build(password.toCharArray()));
             } catch (IOException | PKCSException | RuntimeException e) {
-                throw new IOException("its key cannot be decrypted: is the password right? For a rare cipher, convert"
-                        + " the key with 'openssl pkcs8 -topk8'", e);
+                throw new IOException("cannot decrypt the key: check the password, or convert a key with an"
+                        + " unsupported cipher using 'openssl pkcs8 -topk8'", e);
             }
         }
     }

@@ -21,38 +21,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of a process: certificates as the files have them. A file that changes is read again, and connections made from
- * then on get what it holds; those that are open stay. What cannot be used changes nothing and is logged.
+ * The TLS state of a process, loaded from certificate files. A changed file is reloaded and applies to new connections;
+ * open connections are unaffected. Invalid files are logged and change nothing.
  *
- * <p>Names of hosts are not compared: members of a cluster know each other by addresses that move. So the authority is
- * the cluster: it must sign nothing but its nodes, proxies and clients.
+ * <p>Host names are not verified, because the addresses of cluster members change. The certificate authority (CA)
+ * therefore defines the cluster: it must sign only the cluster's nodes, proxies and clients.
  *
- * <p>Thread-safe: what is in force is replaced as a whole. One thread looks at files and does the costly steps of
- * handshakes, which would hold up all clients of an event loop.
+ * <p>Thread-safe: the state is replaced atomically. One thread polls the files and runs the expensive handshake steps,
+ * which would otherwise stall all clients of an event loop.
  */
 public final class Tls implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Tls.class);
     private static final int CLOSE_NOTIFY_MILLIS = 1_000;
 
-    /** What a listening port is for, and so who may connect. */
+    /** The purpose of a listening port, which determines client authentication. */
     public enum Port {
-        /** Clients, as {@code tls-auth-clients} says. */
+        /** Clients, authenticated according to {@code tls-auth-clients}. */
         CLIENTS,
-        /** Cluster-aware clients, and links of other processes, which must show a certificate to pass for such. */
+        /**
+         * Cluster-aware clients, and links from other processes, which must present a certificate to count as links.
+         */
         CLUSTER,
-        /** Raft: a certificate always. */
+        /** Raft: a certificate is always required. */
         REPLICAS,
-        /** Probes, Prometheus and browsers: nobody is asked for one. */
+        /** Probes, Prometheus and browsers: no certificate is requested. */
         HTTP
     }
 
-    /** Makes what stands first in the pipeline of a connection that was accepted. Thread-safe. */
+    /** Creates the first handler in the pipeline of an accepted connection. Thread-safe. */
     @FunctionalInterface
     public interface Accepting {
         ChannelHandler handler(Channel channel);
     }
 
-    /** What was read, from what. */
+    /** The loaded contexts, with the configuration and file stamps that they were loaded from. */
     private record State(TlsConfig config, boolean links, TlsContexts contexts, List<String> stamps) {}
 
     private @Nullable ScheduledExecutorService worker;
@@ -60,15 +62,15 @@ public final class Tls implements AutoCloseable {
     private volatile @Nullable State state;
     private List<String> seen = List.of();
 
-    /** Off until {@link #use}. */
+    /** Creates an instance that is disabled until {@link #use} is called. */
     public Tls() {}
 
     /**
-     * That of a process that starts: off if it has nothing to do.
+     * Creates the instance for a starting process. It is disabled if nothing uses TLS.
      *
-     * @param values of all directives of TLS, and of {@code http-port} and {@code http-tls}
-     * @param links whether other processes of the cluster are spoken to by TLS
-     * @throws ConfigFile.ConfigException if the files are no good
+     * @param values the values of all TLS directives, and of {@code http-port} and {@code http-tls}
+     * @param links whether connections to other processes of the cluster use TLS
+     * @throws ConfigFile.ConfigException if the files are invalid
      */
     public static Tls start(UnaryOperator<String> values, boolean links) {
         Tls tls = new Tls();
@@ -82,16 +84,16 @@ public final class Tls implements AutoCloseable {
         return tls;
     }
 
-    /** Whether the port for probes and metrics needs certificates. */
+    /** Returns whether the port for probes and metrics needs certificates. */
     public static boolean isForHttp(UnaryOperator<String> values) {
         return !values.apply("http-port").equals("0") && values.apply("http-tls").equals("yes");
     }
 
     /**
-     * Reads the files and has them used from now on.
+     * Loads the files and uses them for new connections.
      *
-     * @param links whether other processes of the cluster are spoken to by TLS
-     * @throws IOException what is wrong, in Redis' words where it has some; then all stays as it was
+     * @param links whether connections to other processes of the cluster use TLS
+     * @throws IOException with Redis' error text where there is one; the state is then unchanged
      */
     public synchronized void use(TlsConfig config, boolean links) throws IOException {
         List<String> stamps = TlsContexts.stamps(config);
@@ -103,7 +105,7 @@ public final class Tls implements AutoCloseable {
         reloadEvery(config.filesCheckMillis());
     }
 
-    /** What puts back that which is in force now, without reading a file. */
+    /** Returns an action that restores the current state without reading any file. */
     public synchronized Runnable undo() {
         State before = state;
         return () -> putBack(before);
@@ -133,14 +135,14 @@ public final class Tls implements AutoCloseable {
         var certificate = newer.contexts.certificate();
         Instant until = certificate.getNotAfter().toInstant();
         if (until.isBefore(Instant.now())) {
-            log.warn("TLS: the certificate in {} is no longer valid since {}", newer.config.server().certFile(), until);
+            log.warn("TLS: the certificate in {} expired at {}", newer.config.server().certFile(), until);
         } else {
             log.info("TLS: certificate {}, serial number {}, valid until {}", certificate.getSubjectX500Principal(),
                     certificate.getSerialNumber().toString(16), until);
         }
     }
 
-    /** Reads files again that have changed, when they stay as they are: a certificate and its key come one by one. */
+    /** Reloads changed files once they are stable, because a certificate and its key are replaced one at a time. */
     private synchronized void reloadIfChanged() {
         State now = state;
         if (now == null) {
@@ -155,24 +157,24 @@ public final class Tls implements AutoCloseable {
         try {
             take(new State(now.config, now.links, TlsContexts.load(now.config, now.links), stamps));
         } catch (IOException | RuntimeException e) {
-            log.warn("TLS: files have changed and cannot be used, so the certificates read before stay in use: {}",
+            log.warn("TLS: cannot reload the changed files, keeping the previous certificates: {}",
                     e.getMessage());
             state = new State(now.config, now.links, now.contexts, stamps);
         }
     }
 
-    /** Whether there are certificates. */
+    /** Returns whether certificates are loaded. */
     public boolean isOn() {
         return state != null;
     }
 
-    /** When the certificate in use ends; null: there is none. */
+    /** The expiry time of the certificate in use; null if there is none. */
     public @Nullable Instant validUntil() {
         State now = state;
         return now == null ? null : now.contexts.certificate().getNotAfter().toInstant();
     }
 
-    /** For connections that are accepted there. */
+    /** Returns the handler factory for connections accepted on a port. */
     public Accepting accepting(Port port) {
         return channel -> accept(channel, port);
     }
@@ -184,18 +186,18 @@ public final class Tls implements AutoCloseable {
         return handler;
     }
 
-    /** For a connection to another process of the cluster. */
+    /** Returns the handler for a connection to another process of the cluster. */
     public SslHandler connect(Channel channel) {
         SslContext context = current().contexts.connecting();
         if (context == null) {
-            throw new IllegalStateException("without tls-ca-cert-file nobody can be checked");
+            throw new IllegalStateException("cannot verify peers without tls-ca-cert-file");
         }
         return handler(channel, context);
     }
 
     private SslHandler handler(Channel channel, SslContext context) {
         SslHandler handler = context.newHandler(channel.alloc(), Objects.requireNonNull(worker));
-        // Who does not read is not waited for.
+        // Do not wait for a peer that has stopped reading.
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
         return handler;
     }
@@ -209,9 +211,9 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * For tools that connect by sockets. They show a certificate if {@code config} names one.
+     * Returns a context for tools that use JDK sockets. It presents a certificate if {@code config} names one.
      *
-     * @param insecure any server is believed
+     * @param insecure whether to skip verification of the server's certificate
      * @throws IOException if a file cannot be used
      */
     public static SSLContext forTools(TlsConfig config, boolean insecure) throws IOException {

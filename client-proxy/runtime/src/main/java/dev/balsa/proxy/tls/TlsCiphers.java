@@ -8,25 +8,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code tls-ciphers}, in the words of openssl: names of suites for TLSv1.2, such as ECDHE-RSA-AES256-GCM-SHA384, count
- * as they are. Words for groups of them, such as HIGH:!aNULL, mean the library's own choice, which has no weak ones.
- * Functions.
+ * Parses {@code tls-ciphers} in OpenSSL syntax. Names of TLSv1.2 suites, such as ECDHE-RSA-AES256-GCM-SHA384, are used
+ * as given. Group keywords, such as HIGH:!aNULL, select the library's defaults, which contain no weak suites.
+ * Stateless.
  */
 final class TlsCiphers {
     private static final Pattern SUITE = Pattern.compile("(?:(ECDHE|DHE)-(RSA|ECDSA)-)?"
             + "(?:(AES128|AES256)(?:-(GCM))?-(SHA|SHA256|SHA384)|(CHACHA20)-POLY1305)");
     private static final Pattern WEAK =
             Pattern.compile("(.*-)?(DES|3DES|RC4|RC2|MD5|E?NULL|EXP|EXPORT|LOW|SEED|IDEA)(-.*)?");
-    /** Of TLSv1.3, always: they are all good. */
+    /** The TLSv1.3 suites. All are secure, so they are always enabled. */
     private static final List<String> OF_TLS_13 =
             List.of("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
 
     private TlsCiphers() {}
 
     /**
-     * The suites by their standard names; empty: the library chooses.
+     * Returns the standard names of the suites; an empty list selects the library's defaults.
      *
-     * @throws IOException if only weak ones are named
+     * @throws IOException if only weak suites are named
      */
     static List<String> of(String text) throws IOException {
         List<String> suites = new ArrayList<>();
@@ -43,7 +43,7 @@ final class TlsCiphers {
         }
         if (suites.isEmpty()) {
             if (weak) {
-                throw new IOException("tls-ciphers names none that is safe: leave it out, or name others");
+                throw new IOException("tls-ciphers lists no secure cipher: remove the directive or list other ciphers");
             }
             return List.of();
         }

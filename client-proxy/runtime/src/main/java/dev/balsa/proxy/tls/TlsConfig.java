@@ -8,17 +8,17 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
- * What TLS is configured to, by Redis' directives. Immutable.
+ * The TLS configuration, from Redis' directives. Immutable.
  *
- * @param server who this process is to those that connect
- * @param client who it is where it connects itself; without files: the same
- * @param caFile certificates of the authorities that others must be signed by; empty: none
- * @param caDirectory a directory of such files; empty: none
- * @param authClients whether clients must show a certificate
+ * @param server the identity for incoming connections
+ * @param client the identity for outgoing connections; if it has no files, the server identity is used
+ * @param caFile the certificates of the trusted certificate authorities; empty for none
+ * @param caDirectory a directory of such files; empty for none
+ * @param authClients whether clients must present a certificate
  * @param protocols such as {@code TLSv1.3}; never empty
- * @param ciphers by their standard names; empty: the library chooses
- * @param handshakeTimeoutMillis a client that has not finished its handshake by then is cut
- * @param filesCheckMillis how often the files are looked at; 0: never
+ * @param ciphers standard suite names; empty for the library's defaults
+ * @param handshakeTimeoutMillis a client that has not finished its handshake in this time is disconnected
+ * @param filesCheckMillis the interval at which the files are checked for changes; 0 for never
  */
 public record TlsConfig(
         Identity server,
@@ -35,51 +35,51 @@ public record TlsConfig(
             "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file", "tls-client-key-file",
             "tls-client-key-file-pass", "tls-ca-cert-file", "tls-ca-cert-dir", "tls-auth-clients", "tls-protocols",
             "tls-ciphers", "tls-handshake-timeout-millis", "tls-files-check-millis");
-    /** What {@code tls-protocols ""} means. */
+    /** The protocols selected by {@code tls-protocols ""}. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
-    /** {@code tls-handshake-timeout-millis} unless it is given. */
+    /** The default of {@code tls-handshake-timeout-millis}. */
     public static final int HANDSHAKE_TIMEOUT_MILLIS = 10_000;
-    /** {@code tls-files-check-millis} unless it is given. */
+    /** The default of {@code tls-files-check-millis}. */
     public static final int FILES_CHECK_MILLIS = 1_000;
 
     /**
      * A certificate and its key, in PEM.
      *
-     * @param certFile with intermediate certificates after it; empty: none
-     * @param keyPassword empty: the key is not encrypted
+     * @param certFile the certificate, followed by any intermediate certificates; empty for none
+     * @param keyPassword empty if the key is not encrypted
      */
     public record Identity(String certFile, String keyFile, String keyPassword) {
         public static final Identity NONE = new Identity("", "", "");
 
-        /** Whether nothing is configured. */
+        /** True if no file is configured. */
         public boolean isNone() {
             return certFile.isEmpty() && keyFile.isEmpty();
         }
 
-        /** Without the password: records end up in logs. */
+        /** Omits the password, because records end up in logs. */
         @Override
         public String toString() {
             return "Identity[" + certFile + ", " + keyFile + "]";
         }
     }
 
-    /** With the ciphers that the library chooses. */
+    /** Uses the library's default ciphers. */
     public TlsConfig(Identity server, Identity client, String caFile, String caDirectory, ClientAuth authClients,
             List<String> protocols, int handshakeTimeoutMillis, int filesCheckMillis) {
         this(server, client, caFile, caDirectory, authClients, protocols, List.of(), handshakeTimeoutMillis,
                 filesCheckMillis);
     }
 
-    /** One identity for everything, one authority, and every client must show a certificate. */
+    /** Returns a configuration with one identity and one CA that requires a certificate from every client. */
     public static TlsConfig of(String certFile, String keyFile, String caFile) {
         return new TlsConfig(new Identity(certFile, keyFile, ""), Identity.NONE, caFile, "", ClientAuth.REQUIRE,
                 PROTOCOLS, HANDSHAKE_TIMEOUT_MILLIS, FILES_CHECK_MILLIS);
     }
 
     /**
-     * From the values of {@link #DIRECTIVES}.
+     * Parses the values of {@link #DIRECTIVES}.
      *
-     * @throws IOException if they make no sense, in Redis' words
+     * @throws IOException with Redis' error text if they are invalid
      */
     public static TlsConfig of(UnaryOperator<String> values) throws IOException {
         return new TlsConfig(
@@ -106,23 +106,23 @@ public record TlsConfig(
         for (String word : text.strip().split("\\s+", -1)) {
             switch (word.toUpperCase(Locale.ROOT)) {
                 case "" -> {
-                    // Nothing: the default.
+                    // An empty value selects the default.
                 }
                 case "TLSV1.2" -> found.add("TLSv1.2");
                 case "TLSV1.3" -> found.add("TLSv1.3");
-                // Nobody should speak them any more, and nobody does here.
+                // Obsolete protocols are accepted in the setting but never enabled.
                 case "TLSV1", "TLSV1.1" -> old = true;
                 default -> throw new IOException(
                         "Invalid tls-protocols specified. Use a combination of TLSv1.2 and TLSv1.3.");
             }
         }
         if (old && found.isEmpty()) {
-            throw new IOException("tls-protocols names none that is safe: add TLSv1.2 or TLSv1.3");
+            throw new IOException("tls-protocols lists no secure protocol: add TLSv1.2 or TLSv1.3");
         }
         return found.isEmpty() ? PROTOCOLS : List.copyOf(found);
     }
 
-    /** Who this process is where it connects. */
+    /** The identity for outgoing connections. */
     Identity outgoing() {
         return client.isNone() ? server : client;
     }

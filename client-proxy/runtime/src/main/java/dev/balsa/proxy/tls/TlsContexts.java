@@ -27,13 +27,13 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one state of the files makes. Immutable.
+ * The TLS contexts built from one version of the files. Immutable.
  *
- * <p>Each kind of port has a context of its own, and so tickets of its own: a session that was begun where a
- * certificate may be left out cannot be resumed where it may not.
+ * <p>Each kind of port has its own context and therefore its own session tickets: a session established where a client
+ * certificate is optional cannot be resumed where it is required.
  *
- * @param accepting by kind of port
- * @param connecting null: without authorities nobody can be checked, so nothing is connected to
+ * @param accepting the server contexts, by kind of port
+ * @param connecting null if no CA is configured: peers cannot be verified, so no outgoing connection is made
  */
 record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext connecting, X509Certificate certificate) {
     private static final int SESSIONS_MAX = 20_480;
@@ -43,9 +43,9 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
 
     private record Loaded(List<X509Certificate> chain, PrivateKey key) {}
 
-    /** Who this process is and whom it believes, and the library that can speak for them. */
+    /** The identities of this process and its trusted CAs, which determine the TLS provider. */
     private record Material(Loaded server, Loaded client, List<X509Certificate> authorities) {
-        /** BoringSSL is the faster one, but has no Ed25519 as Netty builds it: every handshake would fail. */
+        /** BoringSSL is faster, but Netty's build of it lacks Ed25519, so every handshake would fail. */
         SslProvider provider() {
             boolean ed25519 = Stream.concat(Stream.of(server.chain.getFirst(), client.chain.getFirst()),
                             authorities.stream())
@@ -57,8 +57,8 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
     /**
      * Reads all files.
      *
-     * @param links whether other processes of the cluster are spoken to by TLS
-     * @throws IOException with the file and what is wrong with it, in Redis' words where it has some
+     * @param links whether connections to other processes of the cluster use TLS
+     * @throws IOException with the file and the cause, in Redis' wording where there is one
      */
     static TlsContexts load(TlsConfig config, boolean links) throws IOException {
         if (config.server().certFile().isEmpty()) {
@@ -97,7 +97,7 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
                 .sslProvider(material.provider())
                 .clientAuth(switch (port) {
                     case CLIENTS -> config.authClients();
-                    // A link must be able to show its certificate, whatever clients have to do.
+                    // A link must be able to present its certificate, regardless of the setting for clients.
                     case CLUSTER -> config.authClients() == ClientAuth.REQUIRE ? ClientAuth.REQUIRE
                             : !authorities.isEmpty() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
                     case REPLICAS -> ClientAuth.REQUIRE;
@@ -113,10 +113,10 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
     }
 
     /**
-     * For tools: the server must be signed by the authorities of {@code config}, or by those the JDK knows if it names
-     * none; a certificate is shown if it names one.
+     * Returns a context for tools. The server must be signed by a CA of {@code config}, or by one that the JDK trusts
+     * if it names none. A client certificate is presented if it names one.
      *
-     * @param insecure any server is believed
+     * @param insecure whether to skip verification of the server's certificate
      */
     static SSLContext forTools(TlsConfig config, boolean insecure) throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
@@ -154,7 +154,7 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         try {
             PrivateKey key = Pem.privateKey(Path.of(files.keyFile()), files.keyPassword());
             if (!belongs(key, chain.getFirst())) {
-                throw new IOException("key values mismatch: it is not the key of " + files.certFile());
+                throw new IOException("key values mismatch: the key does not match " + files.certFile());
             }
             return new Loaded(chain, key);
         } catch (IOException e) {
@@ -162,7 +162,7 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         }
     }
 
-    /** Signs something with the one and verifies it with the other: neither library compares them by itself. */
+    /** Signs with the key and verifies with the certificate, because neither library checks that they match. */
     private static boolean belongs(PrivateKey key, X509Certificate certificate) throws IOException {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -218,7 +218,7 @@ record TlsContexts(Map<Tls.Port, SslContext> accepting, @Nullable SslContext con
         return files;
     }
 
-    /** When the files were changed and how long they are; something that is not there has no such line. */
+    /** Returns each file's modification time, size and file key, or a marker if the file is missing. */
     static List<String> stamps(TlsConfig config) {
         List<Path> files = new ArrayList<>();
         for (Identity identity : List.of(config.server(), config.client())) {

@@ -14,21 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How processes of the cluster speak to each other: by TLS and nothing else ({@code yes}), or as the other one can
- * ({@code optional}), which is for the time in which TLS is turned on or off in them, one after the other.
+ * TLS between the processes of a cluster: either required ({@code yes}) or negotiated per peer ({@code optional}). The
+ * optional mode is for turning TLS on or off in a rolling restart.
  *
- * <p>Optional means: who connects here may begin with a handshake or in the clear, the first byte tells. Where a
- * connection is made, plain text comes first. Who hangs up on it, or answers by an alert, is spoken to by TLS the next
- * time, and in the clear again when that fails: so one attempt is lost when another process is restarted as {@code yes}
- * or {@code no}. It keeps out nobody whom {@code no} lets in, because whoever is in between can hold TLS up.
+ * <p>In optional mode, the first byte of an incoming connection selects TLS or plaintext. An outgoing connection tries
+ * plaintext first. If the peer disconnects or replies with a TLS alert, the next attempt uses TLS, and falls back to
+ * plaintext if that fails. One attempt is therefore lost when a peer restarts with {@code yes} or {@code no}. The mode
+ * is no more secure than {@code no}, because a man in the middle can force a downgrade.
  *
- * <p>Thread-safe: what is remembered of the others is in a concurrent set.
+ * <p>Thread-safe: the peers that need TLS are kept in a concurrent set.
  */
 public final class TlsLinks {
     private static final Logger log = LoggerFactory.getLogger(TlsLinks.class);
     private static final int ALERT = 0x15;
     private static final int HANDSHAKE = 0x16;
-    /** Addresses of processes that are gone are not kept for ever. */
+    /** Bounds the set, so that the addresses of removed processes are not kept forever. */
     private static final int REMEMBERED_MAX = 1_024;
 
     private final Tls tls;
@@ -40,22 +40,22 @@ public final class TlsLinks {
         this.optional = optional;
     }
 
-    /** @param value of {@code tls-cluster} or {@code tls-replication}. @return null for {@code no} */
+    /** Returns the links for a value of {@code tls-cluster} or {@code tls-replication}, or null for {@code no}. */
     public static @Nullable TlsLinks of(String value, Tls tls) {
         boolean optional = value.equals("optional");
         if (optional) {
-            log.warn("TLS between processes of the cluster is optional, which is no safer than none:"
-                    + " say 'yes' when all of them have certificates");
+            log.warn("TLS within the cluster is optional, which is no more secure than plaintext; set it to 'yes' once"
+                    + " all processes have certificates");
         }
         return value.equals("no") ? null : new TlsLinks(tls, optional);
     }
 
-    /** What stands first in the pipeline of every connection that is accepted there. */
+    /** Returns the factory of the first pipeline handler for connections accepted on a port. */
     public Tls.Accepting accepting(Tls.Port port) {
         return optional ? _ -> new Accepted(port) : tls.accepting(port);
     }
 
-    /** What stands first in the pipeline of a connection that is made. */
+    /** Returns the first pipeline handler for an outgoing connection. */
     public ChannelHandler connect(Channel channel) {
         return optional ? new Made() : tls.connect(channel);
     }
@@ -64,7 +64,7 @@ public final class TlsLinks {
         return message instanceof ByteBuf bytes && bytes.isReadable() ? bytes.getUnsignedByte(bytes.readerIndex()) : -1;
     }
 
-    /** Gives way to TLS, or to nothing, as the first byte says. Owned by the connection's loop. */
+    /** Replaces itself with TLS, or removes itself, depending on the first byte. Owned by the connection's loop. */
     private final class Accepted extends ChannelInboundHandlerAdapter {
         private final Tls.Port port;
 
@@ -80,12 +80,12 @@ public final class TlsLinks {
             } else if (first >= 0) {
                 ctx.pipeline().remove(this);
             }
-            // What has taken this one's place comes next.
+            // The replacement handler, if any, receives the message.
             ctx.fireChannelRead(message);
         }
     }
 
-    /** Gives way to TLS where that is what the other side has answered to last time. Owned by the connection's loop. */
+    /** Replaces itself with TLS if the peer rejected plaintext last time. Owned by the connection's loop. */
     private final class Made extends ChannelInboundHandlerAdapter {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {

@@ -3,7 +3,7 @@ package dev.balsa.proxy.tls;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.X509TrustManager;
 
-/** Believes every server: {@code --insecure} of tools. Stateless. */
+/** Trusts every server, for the {@code --insecure} option of tools. Stateless. */
 final class TrustsAnyServer implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}

@@ -1,4 +1,4 @@
-/** TLS: certificates in files, read again when they change, for listening ports, links and tools. */
+/** TLS for listening ports, links and tools, with certificate files that are reloaded when they change. */
 @NullMarked
 package dev.balsa.proxy.tls;
 

@@ -16,21 +16,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Looks up names of hosts for outgoing connections, anew for each: a node may have another address after every
- * restart. A look-up may take seconds, so it has a thread of its own and never an event loop's; those who want the
- * same name share one. Thread-safe.
+ * Resolves the host name for each outgoing connection, because a node's address may change with every restart. A lookup
+ * can take seconds, so it runs on its own thread, never on an event loop. Concurrent lookups of the same name are
+ * shared. Thread-safe.
  */
 public final class HostNames extends AddressResolverGroup<InetSocketAddress> {
-    /** One for the process: it holds nothing but look-ups under way. */
+    /** The process-wide instance. It holds only the lookups in progress. */
     public static final HostNames INSTANCE = new HostNames();
-    /** What the JVM remembers names for: enough for links that are opened together. */
+    /** The TTL of the JVM's DNS cache: long enough for links that are opened together. */
     private static final String REMEMBERED_SECONDS = "1";
 
     private final ConcurrentMap<String, CompletableFuture<InetAddress>> underWay = new ConcurrentHashMap<>();
 
     private HostNames() {}
 
-    /** The JVM remembers names for 30 s, and unknown ones for 10: no longer. Comes before anything is looked up. */
+    /** Shortens the JVM's DNS cache TTL (by default 30 s, and 10 s for failures). Must precede the first lookup. */
     public static void forgetSoon() {
         for (String name : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
             Security.setProperty(name, REMEMBERED_SECONDS);
@@ -77,7 +77,7 @@ public final class HostNames extends AddressResolverGroup<InetSocketAddress> {
                 if (failure == null) {
                     promise.trySuccess(found);
                 } else {
-                    promise.tryFailure(new UnknownHostException("no host has the name " + name));
+                    promise.tryFailure(new UnknownHostException("cannot resolve host " + name));
                 }
             });
         }

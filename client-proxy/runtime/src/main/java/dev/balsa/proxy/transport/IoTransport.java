@@ -28,13 +28,13 @@ import java.util.List;
 import java.util.Locale;
 import jdk.net.ExtendedSocketOptions;
 
-/** How event loops ask the system for what happens on sockets ({@code io-transport}). */
+/** The system interface that event loops use for socket I/O ({@code io-transport}). */
 public enum IoTransport {
     EPOLL(LastingEpoll.class, EpollServerSocketChannel.class, EpollSocketChannel.class),
     IO_URING(IoUringIoHandler.class, IoUringServerSocketChannel.class, IoUringSocketChannel.class),
     NIO(NioIoHandler.class, NioServerSocketChannel.class, NioSocketChannel.class);
 
-    /** More the system does not take. */
+    /** The largest value that the kernel accepts. */
     private static final int KEEPALIVE_MAX_SECONDS = 32_767;
     private static final int KEEPALIVE_PROBES = 3;
 
@@ -53,9 +53,9 @@ public enum IoTransport {
     }
 
     /**
-     * The one of a name; {@code auto} is epoll where there is Linux, else NIO.
+     * Returns the transport with this name; {@code auto} is epoll on Linux, otherwise NIO.
      *
-     * @throws ConfigException if this machine does not have it; the message says why
+     * @throws ConfigException with the cause, if the transport is unavailable on this machine
      */
     public static IoTransport named(String name) {
         if (name.equals("auto")) {
@@ -74,7 +74,7 @@ public enum IoTransport {
         return wanted;
     }
 
-    /** What these loops use. */
+    /** Returns the transport that these loops use. */
     public static IoTransport of(EventLoopGroup loops) {
         return Arrays.stream(values())
                 .filter(transport -> loops instanceof IoEventLoopGroup io && io.isIoType(transport.handler))
@@ -83,10 +83,10 @@ public enum IoTransport {
     }
 
     /**
-     * Has the system ask a peer that is silent whether it is still there, three times, a third of {@code seconds}
-     * apart, and close the connection if it is not.
+     * Configures TCP keepalive: the kernel probes an idle peer three times, a third of {@code seconds} apart, and
+     * closes the connection if there is no response.
      *
-     * @param seconds of silence; 0: never
+     * @param seconds the idle time before the first probe; 0 disables keepalive
      */
     public static void keepAlive(Channel channel, int seconds) {
         try {
@@ -101,7 +101,7 @@ public enum IoTransport {
                         ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
             }
         } catch (ChannelException _) {
-            // Some systems refuse it when the client has left already; whoever reads next finds out.
+            // Some systems reject the option if the client has already disconnected; the next read detects that.
         }
     }
 
@@ -112,7 +112,7 @@ public enum IoTransport {
         channel.config().setOption(option, value);
     }
 
-    /** As in {@link #NAMES}. */
+    /** Returns the name as listed in {@link #NAMES}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

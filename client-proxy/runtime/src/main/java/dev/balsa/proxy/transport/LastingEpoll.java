@@ -10,9 +10,9 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Netty's epoll, but sockets stay registered. Netty 4.2 takes one out while nothing is wanted of it, and then fails to
- * put it in again. So it closed clients that had ended their side of the connection and still read: nothing more is to
- * be read from them, and with a pause between two replies nothing was to be written either.
+ * Netty's epoll handler, except that sockets stay registered. Netty 4.2 deregisters a socket whose interest set is
+ * empty and then fails to register it again. That closes half-closed clients that are still reading: they have no more
+ * input, and between two replies there is no pending output either.
  */
 final class LastingEpoll implements IoHandler {
     private final IoHandler epoll;
@@ -39,7 +39,7 @@ final class LastingEpoll implements IoHandler {
         public long submit(IoOps ops) {
             boolean nothing = ops.equals(EpollIoOps.NONE);
             begun |= !nothing;
-            // Errors are told in any case.
+            // epoll always reports errors, so this interest adds no events.
             return epoll.submit(nothing && begun ? EpollIoOps.EPOLLERR : ops);
         }
 

@@ -1,4 +1,4 @@
-/** What event loops and their sockets are made of, for clients and for links to nodes alike. */
+/** The transport of event loops and their sockets, for both clients and links to nodes. */
 @NullMarked
 package dev.balsa.proxy.transport;
 

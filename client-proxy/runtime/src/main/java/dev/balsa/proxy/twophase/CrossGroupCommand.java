@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/** A command or a transaction whose keys belong to several groups, as a group gets it. Immutable. */
+/** A command or MULTI transaction whose keys belong to several groups, in the form sent to a group. Immutable. */
 public final class CrossGroupCommand {
     private static final int MARK_WORDS = 3;
 
@@ -23,13 +23,13 @@ public final class CrossGroupCommand {
     private final CommandEntry entry;
     private final List<Step> steps = new ArrayList<>();
     private final List<byte[]> keys = new ArrayList<>();
-    /** Where the commands of a transaction begin, behind its marks. */
+    /** The position of a transaction's first command, after its WATCH marks. */
     private final int stepsAt;
 
-    /** The command, or one of the transaction's. */
+    /** The command, or one command of the transaction. */
     public record Step(int database, CommandEntry entry, Args args) {}
 
-    /** @param args kept; of a command that there is */
+    /** @param args retained; must name an existing command */
     public CrossGroupCommand(CommandIndex commands, int database, Args args) {
         this.args = args;
         entry = Objects.requireNonNull(commands.find(args));
@@ -68,12 +68,12 @@ public final class CrossGroupCommand {
         return steps;
     }
 
-    /** All keys that it names or watches. */
+    /** All keys that the command names or watches. */
     public List<byte[]> keys() {
         return keys;
     }
 
-    /** Whether it is about whole databases, or about scripts, which all groups have. */
+    /** Returns whether the command affects whole databases, or scripts, which every group stores. */
     public boolean needsAllGroups() {
         return steps.stream().map(step -> step.entry.kind())
                 .anyMatch(kind -> kind == CommandEntry.Kind.ALL_GROUPS || kind == CommandEntry.Kind.ONLY_GROUP);
@@ -84,20 +84,22 @@ public final class CrossGroupCommand {
         return needsAllGroups() ? Scope.ALL : entry.name().equals("mset") ? Scope.NAMES : Scope.VALUES;
     }
 
-    /** Whether it is refused where no memory is left. A script finds that out by itself, but not here. */
+    /**
+     * Returns whether the command is rejected when memory is full. A script normally checks that itself, but not here.
+     */
     boolean needsMemory() {
         boolean script = entry.runsScript() || InternalCommand.AS_USER.is(entry.name());
         return entry.spec().has(CommandFlag.DENYOOM) || script && entry.writes();
     }
 
-    /** The group that runs it: the last of those that it may need. */
+    /** Returns the coordinator group: the one with the highest id among those that the command may need. */
     public int coordinatorGroup(SlotMap slots) {
         IntStream groups = needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny)
                 ? IntStream.range(0, slots.count()).map(slots::group) : keys.stream().mapToInt(slots::groupOf);
         return groups.max().orElse(slots.groupOf(0));
     }
 
-    /** The number of the watched keys that a group has, then database, key and mark of each. */
+    /** Returns the number of watched keys that a group owns, followed by the database, key and mark of each. */
     List<byte[]> marks(SlotMap slots, int group) {
         List<byte[]> words = new ArrayList<>();
         for (int at = MARK_WORDS; at < stepsAt; at += MARK_WORDS) {
@@ -109,7 +111,7 @@ public final class CrossGroupCommand {
         return words;
     }
 
-    /** As it is sent to the group that runs it. */
+    /** Returns the command in the form sent to the coordinator group. */
     List<byte[]> words(SlotMap slots, int home) {
         List<byte[]> words = new ArrayList<>();
         if (isTransaction()) {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     participants, in order of id    prepare ─► prepare ─►             release, to all at once
+ *     participants, in order of id    prepare ─► prepare ─►             release, to all in parallel
  *     coordinator, the last group                           commit ─►   (the client has its reply)       forget
  *
  * The fixed order of the locks prevents deadlocks. The transaction can abort at any time before the commit is sent. If
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrossGroupTransaction {
     private static final int RETRY_MILLIS = 2;
-    /** Transactions with more bytes run one at a time. */
+    /** Larger transactions run one at a time. */
     private static final int SMALL_BYTES = 1 << 20;
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int LARGE_TIMEOUT_MILLIS = 8_000;
@@ -70,8 +70,8 @@ final class CrossGroupTransaction {
         restartTimeout();
         long bytes = LongCommands.bytes(command.args());
         if (bytes > Math.max(SMALL_BYTES, client.limits().crossGroupMaxBytes())) {
-            failed("ERR a command with keys of several groups is longer than cross-group-max-bytes allows: give keys that are"
-                    + " used together a hash tag, as in {user1}:name");
+            failed("ERR cross-group command exceeds cross-group-max-bytes: give keys that are used together a common"
+                    + " hash tag, as in {user1}:name");
         } else if (bytes > SMALL_BYTES && !large) {
             restartAsLarge();
         } else {
@@ -237,8 +237,8 @@ final class CrossGroupTransaction {
             } else if (reply[0] == '*') {
                 onCommitted(reply);
             } else if (hasTimedOut()) {
-                // The participants keep their locks until they have learned the outcome themselves.
-                end(coordinatorGroup, new TransactionResult.Unknown("the group that ran it does not answer"));
+                // The participants keep their locks until their own recovery learns the outcome.
+                end(coordinatorGroup, new TransactionResult.Unknown("the coordinator group is not responding"));
             } else {
                 client.clock().schedule(RETRY_MILLIS, this::askOutcome);
             }
@@ -251,18 +251,18 @@ final class CrossGroupTransaction {
         String error = own[0] == '-' ? ReplyBytes.errorLine(own) : "";
         release(Change.decode(ReplyBytes.bulks(reply, from + own.length)));
         if (ErrorCode.REPLY_DROPPED.matches(error)) {
-            end(coordinatorGroup, new TransactionResult.Unknown("its reply is too long to be kept"));
+            end(coordinatorGroup, new TransactionResult.Unknown("the reply was too large to be cached"));
         } else if (SortPatterns.isSort(command.entry()) && ErrorCode.TRY_AGAIN.matches(error)) {
-            retry(error); // The sorted key has other elements by now.
+            retry(error); // The elements of the sorted key have changed.
         } else {
             end(coordinatorGroup, new TransactionResult.Committed(databases == null ? own : databases.merge(own)));
         }
     }
 
     /**
-     * Releases the locks. If a message is lost, the groups recover by themselves.
+     * Releases the locks. If a message is lost, the groups' transaction recovery releases them.
      *
-     * @param changes those of a committed transaction, or null after an abort
+     * @param changes the changes of a committed transaction, or null after an abort
      */
     private void release(@Nullable List<Change> changes) {
         long released = id;
@@ -282,7 +282,7 @@ final class CrossGroupTransaction {
         prepared.clear();
     }
 
-    /** @param ranIn the group that has removed the client's watches itself */
+    /** @param ranIn the group that has already removed the client's watches */
     private void end(int ranIn, TransactionResult result) {
         for (int i = 0; command.isTransaction() && i < slots.count(); i++) {
             List<byte[]> marks = command.marks(slots, slots.group(i));

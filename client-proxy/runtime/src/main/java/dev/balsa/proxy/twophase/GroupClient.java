@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** Sends the messages of one client's transaction to group leaders. All callbacks run on the client's thread. */
 public interface GroupClient {
     /** The error for a failure that the client may retry. */
-    String UNREACHABLE = "TRYAGAIN a group that has some of the keys does not answer";
+    String UNREACHABLE = "TRYAGAIN a group that owns some of the keys is not responding";
 
     SlotMap slots();
 

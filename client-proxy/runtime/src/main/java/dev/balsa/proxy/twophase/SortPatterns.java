@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the keys that SORT's BY and GET lead to may belong to another group than the key that is sorted: they may,
- * unless a hash tag before the star says where they are. Pure functions.
+ * Determines whether the keys formed by SORT's BY and GET patterns may belong to a different group than the sorted key.
+ * They may, unless a hash tag before the star fixes their slot. Pure functions.
  */
 public final class SortPatterns {
     private SortPatterns() {}
@@ -21,7 +21,7 @@ public final class SortPatterns {
         return entry.name().equals("sort") || entry.name().equals("sort_ro");
     }
 
-    /** The error line of Redis for patterns that may lead out of a group, else null. */
+    /** Returns Redis' error line if a pattern may form keys outside the group, otherwise null. */
     public static @Nullable String refusal(SlotMap slots, Args args, int group) {
         for (int at : places(args)) {
             if (leaves(slots, args.array(), args.offset(at), args.length(at), group)) {
@@ -32,12 +32,12 @@ public final class SortPatterns {
         return null;
     }
 
-    /** Whether it is a SORT whose elements lead to keys. */
+    /** Returns whether the step is a SORT with patterns that form keys. */
     public static boolean hasAny(CrossGroupCommand.Step step) {
         return isSort(step.entry()) && !places(step.args()).isEmpty();
     }
 
-    /** The keys that an element leads to; what follows an arrow names a field. */
+    /** Returns the keys that the patterns form for an element. Text after {@code ->} names a hash field. */
     static List<byte[]> keys(Args args, byte[] element) {
         List<byte[]> keys = new ArrayList<>();
         for (int at : places(args)) {
@@ -51,7 +51,7 @@ public final class SortPatterns {
         return keys;
     }
 
-    /** Where the patterns stand that have a star. */
+    /** Returns the argument positions of the patterns that contain a star. */
     private static List<Integer> places(Args args) {
         List<Integer> places = new ArrayList<>();
         for (int i = 2; i + 1 < args.count(); i++) {

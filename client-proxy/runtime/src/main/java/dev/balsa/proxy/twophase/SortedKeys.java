@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the keys that a command needs beside those it names: where the patterns of SORT lead. The group that runs it
- * sees whether the elements are still those. Used once, on an event loop.
+ * Finds the keys that a command needs in addition to those it names: the keys formed by SORT patterns. The coordinator
+ * group verifies that the elements have not changed since. Used once, on an event loop.
  */
 final class SortedKeys {
-    /** What a key is taken to cost on its way, of {@code cross-group-max-bytes}. */
+    /** The assumed overhead per key, charged against {@code cross-group-max-bytes}. */
     private static final int KEY_BYTES = 128;
 
     private final GroupClient client;
@@ -27,11 +27,11 @@ final class SortedKeys {
     private final Consumer<String> failed;
     private long bytes;
 
-    /** A key whose elements a SORT may meet. */
+    /** A key whose elements a SORT may read. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Source(Step sort, byte[] key) {}
 
-    /** @param then called with all keys; else {@code failed}, with an error line */
+    /** @param then called with all keys on success; otherwise {@code failed} is called with an error line */
     SortedKeys(GroupClient client, CrossGroupCommand command, Consumer<List<byte[]>> then,
             Consumer<String> failed) {
         this.client = client;
@@ -46,7 +46,7 @@ final class SortedKeys {
         }
     }
 
-    /** A transaction may fill the key before it sorts: from other keys, or with words of its own. */
+    /** A transaction may fill the key before sorting it, from other keys or from its own arguments. */
     private void addSources(Step sort, List<Step> before) {
         Set<byte[]> filled = new TreeSet<>(Arrays::compare);
         filled.add(sort.args().copy(1));
@@ -77,8 +77,8 @@ final class SortedKeys {
     void start() {
         Source source = sources.poll();
         if (remainingBytes() < 0) {
-            failed.accept("ERR the patterns of SORT lead to more keys of several groups than cross-group-max-bytes allows:"
-                    + " give them the hash tag of the sorted key");
+            failed.accept("ERR the keys formed by the SORT patterns exceed cross-group-max-bytes: give them the hash"
+                    + " tag of the sorted key");
         } else if (source == null) {
             then.accept(keys);
         } else {

@@ -23,7 +23,7 @@ public final class TransactionCoordinator {
 
     private final Map<Integer, ClockSample> times = new HashMap<>();
     private final Map<Integer, List<Long>> done = new HashMap<>();
-    /** Commands with large values; the first has its turn. */
+    /** The queue of commands with large values; the head is running. */
     private final ArrayDeque<Runnable> large = new ArrayDeque<>();
     private long lastId;
 
@@ -38,7 +38,7 @@ public final class TransactionCoordinator {
         return ++lastId;
     }
 
-    /** Gives the log's time of a group, as it was some time ago; an error line if the group cannot coordinate. */
+    /** Supplies a recent sample of a group's log time, or an error line if the group cannot coordinate. */
     void time(GroupClient client, int group, Consumer<Long> then, Consumer<String> failed) {
         ClockSample sample = times.get(group);
         if (sample != null && client.clock().nanos() - sample.atNanos < TIME_MAX_NANOS) {
@@ -48,12 +48,12 @@ public final class TransactionCoordinator {
         sendCommand(client, group, List.of(), then, failed);
     }
 
-    /** The group's time may have jumped. */
+    /** Discards the sample, because the group's log time may have jumped. */
     void forgetTime(int group) {
         times.remove(group);
     }
 
-    /** Commands with large values run one after the other, so that memory stays bounded. */
+    /** Queues a command with large values. Such commands run one at a time, so that memory use stays bounded. */
     void awaitTurn(Runnable command) {
         large.add(command);
         if (large.size() == 1) {
@@ -80,7 +80,7 @@ public final class TransactionCoordinator {
     }
 
     private void sendDone(GroupClient client, int group, List<Long> ids) {
-        // If it fails, the group finds out by itself.
+        // If this fails, the group's transaction recovery cleans up.
         if (done.remove(group, ids)) {
             sendCommand(client, group, ids, _ -> {}, _ -> {});
         }

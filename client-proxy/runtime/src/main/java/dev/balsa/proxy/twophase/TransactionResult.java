@@ -1,6 +1,6 @@
 package dev.balsa.proxy.twophase;
 
-/** The end of a cross-group transaction. Only {@link Committed} and {@link Unknown} can have changed data. */
+/** The outcome of a cross-group transaction. Only {@link Committed} and {@link Unknown} can have changed data. */
 public sealed interface TransactionResult {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Committed(byte[] reply) implements TransactionResult {}
@@ -10,7 +10,7 @@ public sealed interface TransactionResult {
     /** A watched key has changed. */
     record WatchFailed() implements TransactionResult {}
 
-    /** A group follows a Redis server, or has a member of a release without two-phase commit. */
+    /** A group is replicating from a Redis server, or has a member whose release lacks two-phase commit. */
     record Unsupported() implements TransactionResult {}
 
     record Unknown(String reason) implements TransactionResult {}

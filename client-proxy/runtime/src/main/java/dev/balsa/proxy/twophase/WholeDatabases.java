@@ -21,9 +21,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /*
- * The keys that a transaction names are in the coordinator group while it runs, and count in its reply. All other keys
- * of a participant stay where they are, and only FLUSHDB, FLUSHALL and SWAPDB change them. So what DBSIZE, KEYS, SCAN
- * and RANDOMKEY would see of them is read beforehand, in the database that will by then have the place of theirs.
+ * While a transaction runs, the keys that it names are in the coordinator group and count in that group's reply. All
+ * other keys of a participant stay in place, and only FLUSHDB, FLUSHALL and SWAPDB change them. Their share of DBSIZE,
+ * KEYS, SCAN and RANDOMKEY is therefore read in advance, from the database whose contents the step will see after the
+ * preceding flushes and swaps.
  */
 
 /** Reads the participants' share of commands on whole databases while those groups are locked. Used once. */
@@ -34,17 +35,17 @@ final class WholeDatabases {
     private final GroupClient client;
     private final CrossGroupCommand command;
     private final Set<byte[]> named = new TreeSet<>(Arrays::compare);
-    /** By the number of the step. */
+    /** Indexed by step number. */
     private final Map<Integer, Found> found = new HashMap<>();
     private int unanswered = 1;
     private String error = "";
     private Runnable whenRead = () -> {};
 
-    /** What groups have replied to one command. */
+    /** The merged replies of the groups to one command. */
     private static final class Found {
         private final List<byte[]> keys = new ArrayList<>();
         private long count;
-        /** The lowest at which a group goes on; 0: all are through. */
+        /** The lowest cursor at which a group continues; 0 if all groups have finished. */
         private long cursor;
 
         void add(String name, byte[] reply) {
@@ -72,7 +73,7 @@ final class WholeDatabases {
                 if (name.equals("scan")) {
                     out.array(2);
                     out.bulk(cursor);
-                    // Those behind come with a later call.
+                    // Keys beyond the cursor are returned by a later call.
                     keys.removeIf(key -> cursor != 0 && Slots.slot(key, 0, key.length) > Slots.ofCursor(cursor));
                 }
                 out.array(keys.size());
@@ -93,8 +94,8 @@ final class WholeDatabases {
     /**
      * Reads from the participants.
      *
-     * @param participants with the keys that are named
-     * @param values of those, as the participants have replied them
+     * @param participants the participants, each with the keys that the transaction names
+     * @param values the values of those keys, as returned by the participants
      */
     void read(Map<Integer, Set<byte[]>> participants, List<byte[]> values, Runnable then, Consumer<String> failed) {
         participants.values().forEach(named::addAll);
@@ -127,7 +128,7 @@ final class WholeDatabases {
         answered();
     }
 
-    /** Notes where the keys that were in each database are after a step. */
+    /** Tracks which database holds each original database's keys after a step. */
     private static void follow(Step step, int[] origins) {
         Args args = step.args();
         boolean flushes = args.count() == 1 || args.count() == 2 && (args.is(1, "SYNC") || args.is(1, "ASYNC"));
@@ -152,7 +153,7 @@ final class WholeDatabases {
             if (reply[0] != '-') {
                 into.add(name, reply);
                 if (into.keys.removeIf(named::contains) && name.equals("randomkey")) {
-                    // It may be gone by then. The more keys there are, the rarer this is.
+                    // A named key may be deleted before the step runs. This case is rare in a large database.
                     peek(participant, database, "keys", Args.of("KEYS", "*"), into);
                 }
             } else if (!name.equals("scan") || !ReplyBytes.errorLine(reply).startsWith("ERR")) {

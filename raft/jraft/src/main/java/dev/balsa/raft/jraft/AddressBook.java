@@ -16,34 +16,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where members are today. Raft knows a member for good by its <em>name</em>: the address {@code host:port} that it had
- * when it became one. It is in logs, votes and snapshots, while the member may move to another address. Connections
- * look names up here. A name that is not in the book is its own address, as with all members that never moved.
+ * Maps member names to current addresses. Raft identifies a member permanently by its <em>name</em>: the address
+ * {@code host:port} that it had when it joined. The name is stored in logs, votes and snapshots, while the member may
+ * move to another address. Connections resolve names here. A name without an entry is its own address, as for all
+ * members that never moved.
  *
- * <p>{@link AddressExchange} fills it. Thread-safe.
+ * <p>{@link AddressExchange} fills the book. Thread-safe.
  */
 final class AddressBook implements MemberLocator {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
     private static final String FILE_NAME = "addresses";
     private static final int MAGIC = 0x42414431; // BAD1
 
-    /** Before an address that is meant as it stands, and not as the name of a member that has left it. */
+    /** The prefix of a literal address, which must not be resolved as the name of a member that has moved away. */
     private static final char AS_IT_STANDS = '=';
 
-    /** Far more members than any cluster has; others may say what they like. */
+    /** Far more members than any cluster has; bounds the entries that peers can add. */
     private static final int PLACES_MAX = 10_000;
 
     private static final Pattern ADDRESS = Pattern.compile("[^=/\\s][^/\\s]{0,254}:[0-9]{1,5}");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     /**
-     * @param since when the process there was started, by its own clock
-     * @param id of the member in the configurations, empty if it has none
+     * @param since the start time of the process at that address, by its own clock
+     * @param id the member's id in the node configurations, empty if it has none
      */
     private record Place(String address, long since, String id) {}
 
     private final Map<String, Place> places = new ConcurrentHashMap<>();
-    /** Whether anybody is not where his name says. */
+    /** True if any member's address differs from its name. */
     private volatile boolean moves;
 
     String addressOf(String name) {
@@ -51,13 +52,13 @@ final class AddressBook implements MemberLocator {
         return place == null ? name : place.address;
     }
 
-    /** The id of the member in the configurations, empty if nobody has told. */
+    /** Returns the member's id in the node configurations, empty if it is unknown. */
     String idOf(String name) {
         Place place = places.get(name);
         return place == null ? "" : place.id;
     }
 
-    /** The member itself says where it is. Returns whether that is another place than before. */
+    /** Records an address announced by the member itself. Returns whether the address has changed. */
     boolean announced(String name, String address, long since, String id) {
         if (!ADDRESS.matcher(name).matches() || !ADDRESS.matcher(address).matches()
                 || places.size() >= PLACES_MAX && !places.containsKey(name)) {
@@ -68,26 +69,20 @@ final class AddressBook implements MemberLocator {
         return !address.equals(before == null ? name : before.address);
     }
 
-    /**
-     * Another one says where it is: that counts if it heard it later. Returns whether that is another place than
-     * before.
-     */
+    /** Records an address reported by a third party, if it is newer. Returns whether the address has changed. */
     boolean learn(String name, String address, long since, String id) {
         Place before = places.get(name);
         return (before == null || before.since < since) && announced(name, address, since, id);
     }
 
-    /** For other processes: name, address, when that began and id, a line for each member. */
+    /** Encodes the book for other processes, one line per member: name, address, start time and id. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         places.forEach((name, place) -> lines.add(name + "/" + place.address + "/" + place.since + "/" + place.id));
         return lines;
     }
 
-    /**
-     * Takes the lines of another process, but for the names of this one. Returns the names of those who are elsewhere
-     * than before.
-     */
+    /** Merges the lines of another process, except for this process's names. Returns the names that have moved. */
     List<String> learn(Collection<String> lines, Collection<String> own) {
         List<String> news = new ArrayList<>();
         for (String line : lines) {
@@ -100,18 +95,16 @@ final class AddressBook implements MemberLocator {
         return news;
     }
 
-    /**
-     * Writes it down: after a restart, and a new configuration, the others may be at no other address that is known.
-     */
+    /** Saves the book: after a restart with a new configuration, it may hold the only known addresses of the others. */
     void keep(Path directory) {
         if (!Files.isDirectory(directory)) {
-            // Of a group that has ended.
+            // The group has been removed.
             return;
         }
         try {
             SafeFile.write(directory.resolve(FILE_NAME), MAGIC, String.join("\n", lines()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            LOG.warn("where members are cannot be written down in {}: {}", directory, e.toString());
+            LOG.warn("cannot save the member addresses in {}: {}", directory, e.toString());
         }
     }
 
@@ -124,7 +117,7 @@ final class AddressBook implements MemberLocator {
                 var _ = learn(text.lines().toList(), List.of(self));
             }
         } catch (IOException e) {
-            LOG.warn("where members were is not known any more: {}", e.toString());
+            LOG.warn("cannot read the saved member addresses from {}: {}", file, e.toString());
         }
     }
 
@@ -156,7 +149,7 @@ final class AddressBook implements MemberLocator {
         return names;
     }
 
-    /** For asking whoever is at an address. */
+    /** Returns an endpoint that reaches the process at an address, bypassing name resolution. */
     Endpoint at(String address) {
         Endpoint endpoint = Endpoints.parse(address);
         return addressOf(address).equals(address)

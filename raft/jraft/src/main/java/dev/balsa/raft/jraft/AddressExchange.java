@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the processes at all configured addresses by which names this one is known and where it is, and hears the same
- * of them and of those they know. So members find each other when one, or all, have moved, as long as each
- * configuration names somebody who is there.
+ * Gossips member addresses. This process announces its names and address to all configured addresses, and learns the
+ * same about those processes and the members that they know. Members therefore find each other after one or all have
+ * moved, as long as each configuration lists one live address.
  *
- * <p>On the wire it is JRaft's ChangePeersRequest, which has no other use here: {@code address/since/id} in the place
- * of the leader and the names as peers; the answer has the lines of the other's {@link AddressBook}. A process that
- * does not understand it is older than moving, so it is where its name says.
+ * <p>The message is JRaft's ChangePeersRequest, which is otherwise unused: the leader field holds
+ * {@code address/since/id}, and the peers are the names. The response has the lines of the receiver's
+ * {@link AddressBook}. A process that does not understand the message predates address changes, so its name is its
+ * address.
  *
- * <p>Driven by the host's clock; answers on any thread.
+ * <p>Driven by the host's clock; requests are handled on any thread.
  */
 final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(AddressExchange.class);
@@ -43,13 +44,13 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     private final long since = System.currentTimeMillis();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean asking = new AtomicBoolean();
-    /** When to ask an address next. Owned by whoever has set {@link #asking}. */
+    /** The tick at which to query each address next. Owned by the thread that has set {@link #asking}. */
     private final Map<String, Long> next = new HashMap<>();
 
     private volatile String self = "";
     private volatile String id = "";
 
-    /** @param heard called after each introduction, with the names of members that are elsewhere than before */
+    /** @param heard called after each exchange, with the names of the members whose address has changed */
     AddressExchange(Supplier<RpcPort> port, Executor workers, AddressBook book, Consumer<List<String>> heard) {
         // On the transport's control lane, which may block.
         super(null, ChangePeersResponse.getDefaultInstance());
@@ -60,9 +61,9 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     }
 
     /**
-     * A replica here is known by that name and reached at that address.
+     * Registers a local replica with its name and current address.
      *
-     * @param memberId in the configurations, empty if it has none
+     * @param memberId its id in the node configurations, empty if it has none
      */
     void joins(String name, String address, String memberId) {
         self = address;
@@ -71,7 +72,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
         var _ = book.announced(name, address, since, memberId);
     }
 
-    /** @param addresses where others may be; asked on a thread that may block */
+    /** @param addresses the possible addresses of other members; called on a thread that may block */
     void tick(long now, Supplier<Set<String>> addresses) {
         if (now % LOOK_TICKS != 1 || !asking.compareAndSet(false, true)) {
             return;
@@ -89,7 +90,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
         });
     }
 
-    /** Returns whether anybody there has answered. */
+    /** Exchanges addresses with a process, and returns whether it responded. */
     boolean ask(String address) {
         ChangePeersRequest question = ChangePeersRequest.newBuilder()
                 .setGroupId("")
@@ -110,7 +111,7 @@ final class AddressExchange extends RpcRequestProcessor<ChangePeersRequest> {
     }
 
     private void publish(List<String> news) {
-        news.forEach(name -> LOG.info("raft: member {} is at {}", name, book.addressOf(name)));
+        news.forEach(name -> LOG.info("raft: member {} moved to address {}", name, book.addressOf(name)));
         heard.accept(news);
     }
 

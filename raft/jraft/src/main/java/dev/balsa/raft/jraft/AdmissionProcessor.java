@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the word of a leader that is about to add this replica: a new replica opens its log then. The message is
- * JRaft's AddPeerRequest, which has no other use here. Thread-safe.
+ * Handles a leader's notice that it is about to add this replica, upon which a new replica opens its log. The message
+ * is JRaft's AddPeerRequest, which is otherwise unused. Thread-safe.
  */
 final class AdmissionProcessor extends RpcRequestProcessor<AddPeerRequest> {
     private final Function<String, @Nullable JRaftGroup> groups;

@@ -8,31 +8,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What JRaft's service loader finds for its timers: JRaft's own, but heartbeats of all groups and followers of a
- * process leave together.
+ * The timer factory that JRaft's service loader finds. It uses JRaft's timers, but aligns them so that the heartbeats
+ * of all groups and followers of a process are sent together.
  *
- * <p>JRaft runs a timer for each follower of each group. Left alone they drift apart, and every single heartbeat wakes
- * two timer threads, the transport's loop, and the loop of the other process. So each delay has a grid, a little
- * narrower than the delay; a timer that would run within a quarter of its delay after a grid line runs on the line
- * instead. Others run when they were asked to, which is a little later on the grid each round, until they meet the line
- * too: from then on all timers with one delay run together. The idea is that of timer slack in operating systems,
- * towards too early rather than too late: a heartbeat comes after 64 ms instead of 70.
+ * <p>JRaft runs a timer for each follower of each group. Unaligned timers drift apart, and every heartbeat then wakes
+ * two timer threads, the transport's event loop, and the event loop of the other process. Each delay therefore has a
+ * grid whose period is slightly shorter than the delay. A timer that is due within a quarter of its delay after a grid
+ * line fires on the line instead. Other timers fire as requested, slightly later relative to the grid in each round,
+ * until they too reach a line; from then on, all timers with the same delay fire together. This is the timer slack of
+ * operating systems, but early rather than late: a heartbeat is sent after 64 ms instead of 70.
  *
- * <p>No delay is longer than the longest that JRaft means: it computes them as the difference of two readings of the
- * wall clock, so a clock that is set back by an hour between the two would leave a follower without heartbeats, or
- * without entries, for an hour.
+ * <p>Delays are capped at the longest that JRaft intends. JRaft computes them as the difference of two wall clock
+ * readings, so setting the clock back by an hour between the two would leave a follower without heartbeats or entries
+ * for an hour.
  *
- * <p>The timers of elections and votes are JRaft's, untouched: their spread is what keeps candidates apart.
- * Thread-safe.
+ * <p>JRaft's election and vote timers are unchanged, because their randomization prevents split votes. Thread-safe.
  */
 @SPI(name = "balsa-aligned", priority = 100)
 public final class AlignedTimers extends DefaultRaftTimerFactory {
     private static final long GRID_STEP_MILLIS = 8;
-    /** JRaft asks for a chunk of a snapshot again after a second. */
+    /** JRaft retries a snapshot chunk request after one second. */
     private static final long RETRY_MILLIS = 1_000;
     private static final AtomicLong longestMillis = new AtomicLong(RETRY_MILLIS);
 
-    /** A group's election timeout: heartbeats come sooner, nothing else waits longer. */
+    /** Registers a group's election timeout, which bounds the heartbeat interval and every other delay. */
     static void electionTimeout(long millis) {
         longestMillis.accumulateAndGet(millis, Math::max);
     }
@@ -48,7 +47,8 @@ public final class AlignedTimers extends DefaultRaftTimerFactory {
      * @return between three quarters of {@code delay} and all of it
      */
     static long aligned(long now, long delay) {
-        // JRaft subtracts what has passed since it took the time, so equal delays differ by a millisecond or two: the same grid for those.
+        // JRaft subtracts the time elapsed since it read the clock, so equal delays differ by a millisecond or two.
+        // Rounding gives them the same grid.
         long grid = (delay + GRID_STEP_MILLIS / 2 - 1) / GRID_STEP_MILLIS * GRID_STEP_MILLIS - GRID_STEP_MILLIS;
         if (grid <= 0) {
             return delay;

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a leader that wants to hand over up to where this replica knows the log to be committed, and whether it has
- * applied all of that. The question is JRaft's GetLeaderRequest, which has no other use here. Thread-safe.
+ * Reports this replica's commit index, and whether it has applied up to that index, to a leader that is preparing a
+ * leadership transfer. The request is JRaft's GetLeaderRequest, which is otherwise unused. Thread-safe.
  */
 final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
     private final Function<String, @Nullable GroupView> groups;

@@ -3,9 +3,9 @@ package dev.balsa.raft.jraft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a replica stands still. JRaft's queues only log an exception and go on without the entries they held, so
- * nothing else would tell. Time is counted in ticks of this process, so a process that was stopped for a while is not
- * blamed for it.
+ * Detects a replica that has stopped applying entries. After an exception, JRaft's queues only log it and continue
+ * without the entries that they held, so the stall would otherwise go unnoticed. Time is counted in ticks of this
+ * process, so a pause of the process does not count as a stall.
  *
  * <p>Owned by the host's clock.
  */
@@ -23,10 +23,10 @@ final class ApplyWatchdog {
     }
 
     /**
-     * @param handed the newest entry that the state machine has got: JRaft counts a range as applied when all of it is,
-     *     and a replay after a start is one range
-     * @param lost whether proposals wait here that are not in the log
-     * @return what stands still, null = nothing
+     * @param handed the newest entry passed to the state machine; JRaft counts a range as applied only when all of it
+     *     is, and the replay at startup is one range
+     * @param lost whether there are pending proposals that are not in the log
+     * @return a description of the stall, or null if there is none
      */
     @Nullable String check(long tick, long committed, long applied, long handed, boolean lost) {
         if (applied != appliedBefore || handed != handedBefore || (committed <= applied && !lost)) {
@@ -40,6 +40,6 @@ final class ApplyWatchdog {
         }
         return "no entry was applied for " + (tick - movedAt) * TICK_MILLIS + " ms: applied " + applied
                 + ", committed "
-                + committed + (lost ? ", and proposals wait that are not in the log" : "");
+                + committed + (lost ? ", and pending proposals are missing from the log" : "");
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Answers new replicas that ask whether their group exists. Thread-safe. */
+/** Responds to new replicas that ask whether their group exists. Thread-safe. */
 final class BootstrapProcessor extends RpcRequestProcessor<GetPeersRequest> {
     private final Function<String, @Nullable JRaftGroup> groups;
 

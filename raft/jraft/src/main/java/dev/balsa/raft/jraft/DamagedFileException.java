@@ -3,7 +3,7 @@ package dev.balsa.raft.jraft;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file does not hold what was written. The message names file and offset. */
+/** Thrown when a file is corrupt. The message names the file and the offset. */
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which members a group is to have, and the steps that lead there: first whoever is missing comes in, and has all data
- * before it counts; then whoever is not desired leaves, the dead first. A leader that is not desired stays until
- * another one leads. Nothing is kept of a step: the next leader compares anew.
+ * Reconciles a group's membership with the desired members, one server at a time. Missing members are added first, and
+ * each catches up before it votes. Surplus members are then removed, unreachable ones first. A surplus leader stays
+ * until another member leads. No state is kept between steps, so a new leader simply compares again.
  *
- * <p>Members are known by their ids, as far as these were told: one that has moved is desired where it was, or is where
- * it is not yet desired, and who is at the other address may be anybody.
+ * <p>Members are identified by their ids, where known. After a member has moved, its desired and actual addresses can
+ * differ for a time, and any other process may be at the other address.
  *
  * <p>Thread-safe.
  */
@@ -38,22 +38,22 @@ final class DesiredMembers {
         this.book = book;
     }
 
-    /** @param idsByAddress empty: the members stay as they are */
+    /** @param idsByAddress empty to leave the membership unchanged */
     void setDesiredMembers(Map<String, String> idsByAddress) {
         desired = Map.copyOf(idsByAddress);
     }
 
-    /** Whether a replica at that address is to be a member; null = nothing is desired. */
+    /** Returns whether the replica at that address should be a member, or null if no desired members are set. */
     @Nullable Boolean isDesired(String address) {
         return desired.isEmpty() ? null : desired.containsKey(address);
     }
 
-    /** Whether there is nothing left to do. */
+    /** Returns whether the membership needs no further change. */
     boolean areThere() {
         return desired.isEmpty() || missing().isEmpty() && surplus().isEmpty();
     }
 
-    /** On the leader: the next step. Completes when it is done; at once if there is none. */
+    /** On the leader: performs the next step. Completes when it is done, or immediately if there is none. */
     CompletableFuture<Void> step(Membership membership) {
         List<String> missing = missing();
         if (!missing.isEmpty()) {
@@ -63,11 +63,11 @@ final class DesiredMembers {
         if (leaving == null) {
             return CompletableFuture.completedFuture(null);
         }
-        LOG.info("group {}: {} leaves", group.name(), leaving);
+        LOG.info("group {}: removing member {}", group.name(), leaving);
         return membership.remove(leaving);
     }
 
-    /** Addresses of those who are no members yet. */
+    /** The addresses of the desired members that have not been added yet. */
     private List<String> missing() {
         Map<String, String> missing = new HashMap<>(desired);
         for (String member : group.members()) {
@@ -85,13 +85,13 @@ final class DesiredMembers {
         return surplus;
     }
 
-    /** One that cannot be reached must not keep the others waiting. */
+    /** Picks round-robin, so that an unreachable member does not block the others. */
     private synchronized String next(List<String> missing) {
         missing.sort(null);
         return missing.get(Math.floorMod(turn++, missing.size()));
     }
 
-    /** Who leaves next, null = nobody has to. */
+    /** Returns the next member to remove, or null if there is none. */
     private @Nullable String leaving() {
         List<String> leaving = surplus();
         leaving.remove(group.self());
@@ -110,7 +110,7 @@ final class DesiredMembers {
         others.remove(first);
         long left = others.stream().filter(member -> alive.contains(names.addressOf(member))).count();
         if (left <= others.size() / 2) {
-            throw new IllegalStateException(first + " cannot leave: those who are left would be no majority");
+            throw new IllegalStateException("cannot remove " + first + ": the remaining members would have no quorum");
         }
         return first;
     }

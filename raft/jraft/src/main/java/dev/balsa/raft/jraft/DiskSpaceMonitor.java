@@ -19,26 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the members of a group have room on their disks. Entries are refused while there is still room to keep what
- * has been accepted: an append that fails ends the JRaft node.
+ * Tracks the free disk space of a group's members. Entries are refused while there is still space for those already
+ * accepted, because a failed append stops the JRaft node.
  *
- * <p>A member without room tells the others, again and again, and once more when it has room. One that is not heard
- * of any more has room, too, so nothing is sent while all is well.
+ * <p>A member whose disk is full notifies the others periodically, and once more when it has space again. A member that
+ * has stopped reporting is assumed to have space, so no messages are sent in normal operation.
  *
- * <p>A leader without room hands over to a member that has; if none can take over, or if so few members have room that
- * they are no majority, the leader refuses entries.
+ * <p>A leader with a full disk transfers leadership to a member that has space. If no member can take over, or if the
+ * members with space are not a quorum, the leader refuses entries.
  *
- * <p>Driven by the host's clock; {@link #onPeerStatus} and the questions are thread-safe.
+ * <p>Driven by the host's clock; {@link #onPeerStatus} and the query methods are thread-safe.
  */
 final class DiskSpaceMonitor {
-    /** Marks the message of a member that has room again. Earlier versions take it for a last report of a full disk. */
+    /** Marks the message of a member that has free space again. Older releases read it as a last full-disk report. */
     static final String HAS_ROOM = "room";
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
     private static final int CHECK_TICKS = 2;
     private static final int TELL_TICKS = 10;
     private static final int TELL_MILLIS_MAX = 300;
-    /** Three messages may be lost. */
+    /** Tolerates three lost messages. */
     private static final int FORGET_TICKS = 40;
 
     private static final int HAND_OVER_TICKS = 50;
@@ -46,7 +46,7 @@ final class DiskSpaceMonitor {
     private final HostResources host;
     private final Group group;
     private final RaftConfig config;
-    /** Other members without room, and when they last said so. */
+    /** The other members with a full disk, and the tick of their last report. */
     private final Map<String, Long> others = new ConcurrentHashMap<>();
 
     private final AtomicBoolean telling = new AtomicBoolean();
@@ -69,27 +69,27 @@ final class DiskSpaceMonitor {
         this.config = config;
     }
 
-    /** Why this replica takes no entries, null = it has room. */
+    /** The reason why this replica accepts no entries, or null if it has free space. */
     @Nullable String full() {
         return full;
     }
 
-    /** Why a leader here must refuse entries, null = it need not. */
+    /** The reason why this replica must refuse entries as leader, or null. */
     @Nullable String refusal() {
         String own = full;
         return own == null ? majorityFull : own;
     }
 
-    /** Whether only this leader lacks space: writes then wait for its successor instead of failing. */
+    /** Returns whether a quorum has space but this leader does not. Writes then wait for its successor. */
     boolean isTransferringLeadership() {
         return full != null && missingMajority() == null;
     }
 
-    /** A member says whether its disk is full. */
+    /** Called when a member reports whether its disk is full. */
     void onPeerStatus(String peer, boolean isFull) {
         if (!isFull) {
             others.remove(peer);
-            LOG.info("group {}: the disk of {} has room again", config.group(), peer);
+            LOG.info("group {}: the disk of {} has free space again", config.group(), peer);
         } else if (!peer.equals(config.self())
                 && (config.initialPeers().contains(peer) || group.members().contains(peer))
                 && others.put(peer, now) == null) {
@@ -121,7 +121,7 @@ final class DiskSpaceMonitor {
         try {
             FileStore disk = store;
             if (disk == null) {
-                // Finding it reads the table of mounts; asking it is one system call.
+                // Finding the file store reads the mount table; querying it is one system call.
                 disk = Files.getFileStore(config.directory());
                 store = disk;
             }
@@ -131,14 +131,14 @@ final class DiskSpaceMonitor {
                         + " MiB needed";
                 LOG.error("group {} refuses writes: {}", config.group(), full);
                 tellTicks = now;
-                // What the others say about themselves arrives meanwhile.
+                // Leave time for the other members' reports to arrive.
                 transferTicks = now + 2 * CHECK_TICKS;
             } else if (free >= min + min / 4 && full != null) {
                 full = null;
-                LOG.warn("group {} admits writes again: {} MiB free", config.group(), free >> 20);
+                LOG.warn("group {} accepts writes again: {} MiB free", config.group(), free >> 20);
             }
         } catch (IOException e) {
-            LOG.warn("group {}: cannot ask how much space is free in {}", config.group(), config.directory(), e);
+            LOG.warn("group {}: cannot determine the free space in {}", config.group(), config.directory(), e);
         }
     }
 
@@ -151,7 +151,7 @@ final class DiskSpaceMonitor {
             }
         }
         boolean majority = members.size() - without.size() > members.size() / 2;
-        return majority ? null : "disk full: no room at " + String.join(", ", without) + " of " + members.size()
+        return majority ? null : "disk full: no free space at " + String.join(", ", without) + " of " + members.size()
                 + " members";
     }
 
@@ -173,7 +173,7 @@ final class DiskSpaceMonitor {
         });
     }
 
-    /** On the wire it is JRaft's TransferLeaderRequest, which has no other use here: "do not count on me". */
+    /** Sends the disk status. The message is JRaft's TransferLeaderRequest, which is otherwise unused. */
     private void publish(String peer, boolean isFull) {
         TransferLeaderRequest message = TransferLeaderRequest.newBuilder()
                 .setGroupId(config.group())
@@ -183,7 +183,7 @@ final class DiskSpaceMonitor {
         try {
             host.port().ask(Endpoints.parse(peer), message, TELL_MILLIS_MAX);
         } catch (RemotingException e) {
-            LOG.debug("group {}: {} cannot be told: {}", config.group(), peer, e.getMessage());
+            LOG.debug("group {}: cannot send the disk status to {}: {}", config.group(), peer, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -196,7 +196,7 @@ final class DiskSpaceMonitor {
                 .min(Comparator.comparingLong(GroupStatus.Follower::lag))
                 .orElse(null);
         if (successor != null) {
-            LOG.warn("group {}: the disk is full, {} is asked to lead", config.group(), successor.peer());
+            LOG.warn("group {}: disk full, transferring leadership to {}", config.group(), successor.peer());
             var _ = group.transferLeadership(successor.peer());
         }
     }

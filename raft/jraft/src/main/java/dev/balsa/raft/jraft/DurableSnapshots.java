@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's snapshot directory, made durable: before a snapshot (written here or copied from the leader) replaces the one
- * before, its content is compared with its manifest and its directory is fsynced. JRaft deletes the old snapshot at
- * that moment.
+ * JRaft's snapshot storage, made durable. Before a snapshot (written locally or copied from the leader) replaces the
+ * previous one, its content is verified against its manifest and its directory is fsynced, because JRaft deletes the
+ * old snapshot at that point.
  *
- * <p>Thread-safe as JRaft's own.
+ * <p>As thread-safe as JRaft's own implementation.
  */
 final class DurableSnapshots extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger(DurableSnapshots.class);
@@ -48,13 +48,13 @@ final class DurableSnapshots extends LocalSnapshotStorage {
         this.options = options;
     }
 
-    /** Deletes all but the newest snapshot: that one must not be a name that only the page cache has. */
+    /** Syncs the directory first: JRaft deletes all but the newest snapshot, whose name must be durable by then. */
     @Override
     public boolean init(Void nothing) {
         try {
             DiskSync.directory(DiskSync.createDirectories(directory));
         } catch (IOException e) {
-            LOG.error("{} cannot be synced", directory, e);
+            LOG.error("cannot sync the snapshot directory {}", directory, e);
             return false;
         }
         return super.init(null);
@@ -85,7 +85,7 @@ final class DurableSnapshots extends LocalSnapshotStorage {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is JRaft's word for "cannot": the caller reports an error
+    @SuppressWarnings("NullAway") // JRaft expects null on failure, and reports the error.
     public SnapshotWriter create(boolean fromEmpty) {
         try {
             if (fromEmpty) {
@@ -94,7 +94,7 @@ final class DurableSnapshots extends LocalSnapshotStorage {
             var writer = new CheckedWriter();
             return writer.init(null) ? writer : null;
         } catch (IOException e) {
-            LOG.error("cannot prepare {}", temporary, e);
+            LOG.error("cannot prepare the snapshot directory {}", temporary, e);
             return null;
         }
     }
@@ -113,13 +113,13 @@ final class DurableSnapshots extends LocalSnapshotStorage {
         return latest == null ? null : latest.progress();
     }
 
-    /** Returns a writer for the snapshot with this manifest. What an earlier transfer of it has left is kept. */
+    /** Returns a writer for the snapshot with this manifest. Data from an earlier transfer of it is kept. */
     SnapshotWriter resumeOrCreate(byte[] manifest) throws IOException {
         Path file = temporary.resolve(SnapshotManifest.FILE_NAME);
         boolean resumes = Files.exists(file) && Arrays.equals(Files.readAllBytes(file), manifest);
         SnapshotWriter writer = create(!resumes);
         if (writer == null) {
-            throw new IOException("cannot prepare " + temporary);
+            throw new IOException("cannot prepare the snapshot directory " + temporary);
         }
         DiskSync.file(Files.write(file, manifest));
         return writer;
@@ -157,8 +157,8 @@ final class DurableSnapshots extends LocalSnapshotStorage {
                     SnapshotManifest.verify(temporary, meta());
                     DiskSync.directory(temporary);
                 } catch (IOException e) {
-                    LOG.error("the new snapshot is not used: {}", e.getMessage(), e);
-                    // Not EIO: a snapshot that failed is no reason to end the replica, its log is whole.
+                    LOG.error("discarding the new snapshot in {}: {}", temporary, e.getMessage(), e);
+                    // Not EIO: a failed snapshot must not stop the replica, whose log is intact.
                     setError(RaftError.ECANCELED, "%s", e.getMessage());
                 }
             }

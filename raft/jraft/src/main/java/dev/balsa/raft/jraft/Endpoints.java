@@ -12,7 +12,7 @@ final class Endpoints {
         try {
             return new Endpoint(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         } catch (IndexOutOfBoundsException | NumberFormatException e) {
-            throw new RaftStartException("'" + address + "' is no Raft address: it must be host:port", e);
+            throw new RaftStartException("'" + address + "' is not a valid Raft address: expected host:port", e);
         }
     }
 }

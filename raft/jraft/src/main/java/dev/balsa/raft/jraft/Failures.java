@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a status of JRaft means. Stateless.
+ * Translates JRaft statuses into failures. Stateless.
  *
- * <p>Only a status that provably comes from before the append is definite. EPERM is not proof: "Is not leader." and a
- * mismatch of the expected term are answered before anything was appended, but "Leader stepped down" is answered for
- * entries that are already in the log and may still be committed by the next leader. The texts are those of JRaft 1.4.1
- * ({@code NodeImpl.executeApplyingTasks}, {@code ClosureQueueImpl.clear}); a text that changes makes a definite failure
- * unknown, never the other way round.
+ * <p>A failure is definite only if its status provably precedes the append. EPERM does not prove that: "Is not leader."
+ * and a mismatch of the expected term are returned before anything is appended, but "Leader stepped down" is returned
+ * for entries that are already in the log and may still be committed by the next leader. The texts are those of JRaft
+ * 1.4.1 ({@code NodeImpl.executeApplyingTasks}, {@code ClosureQueueImpl.clear}). If a text changes, a definite failure
+ * becomes an unknown outcome, never the reverse.
  */
 final class Failures {
     private static final String NOT_LEADER = "Is not leader.";
@@ -21,7 +21,7 @@ final class Failures {
 
     private Failures() {}
 
-    /** Of a proposal. */
+    /** Translates the failure of a proposal. */
     static RaftFailure ofProposal(Status status, @Nullable String leader) {
         String text = text(status);
         return switch (status.getRaftError()) {
@@ -29,14 +29,15 @@ final class Failures {
                 text.equals(NOT_LEADER) || text.startsWith(OTHER_TERM)
                         ? new RaftFailure.NotLeader(leader)
                         : new RaftFailure.OutcomeUnknown(text);
-            // The ring or the log's memory is full, or leadership is being handed over: checked before the append.
+            // The ring or the log's memory is full, or a leadership transfer is in progress. These checks precede the
+            // append.
             case EBUSY -> new RaftFailure.Busy(text);
             case ENODESHUTDOWN -> new RaftFailure.Closed(text);
             default -> new RaftFailure.OutcomeUnknown(text);
         };
     }
 
-    /** Of a read barrier: never ambiguous, it did not happen. */
+    /** Translates the failure of a read barrier, which is never ambiguous because a read has no effect. */
     static RaftFailure ofRead(Status status, @Nullable String leader) {
         String text = text(status);
         return switch (status.getRaftError()) {
@@ -51,7 +52,7 @@ final class Failures {
         return text == null ? String.valueOf(status.getRaftError()) : text;
     }
 
-    /** Ends a change as JRaft says. */
+    /** Completes a future according to JRaft's status. */
     static void complete(CompletableFuture<Void> result, Status status) {
         if (status.isOk()) {
             result.complete(null);

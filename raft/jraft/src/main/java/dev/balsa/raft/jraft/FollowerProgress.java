@@ -14,10 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far the other members are. JRaft has no call for it, but it hands its replicators to whoever asks a node to
- * describe itself: this printer takes them and prints nothing.
+ * Collects the replication progress of the followers. JRaft has no API for it, but a node passes its replicators to the
+ * printer when it describes itself. This printer captures them and prints nothing.
  *
- * <p>Owned by the thread that asks.
+ * <p>Owned by the calling thread.
  */
 final class FollowerProgress implements Describer.Printer {
     private static final Pattern PEER = Pattern.compile("peerId=([^,\\]]+)");
@@ -26,7 +26,7 @@ final class FollowerProgress implements Describer.Printer {
 
     private FollowerProgress() {}
 
-    /** @param addressOf today's address of a member */
+    /** @param addressOf maps a member's name to its current address */
     static List<GroupStatus.Follower> of(Node node, long lastIndex, UnaryOperator<String> addressOf) {
         var figures = new FollowerProgress();
         List<PeerId> alive;
@@ -36,7 +36,7 @@ final class FollowerProgress implements Describer.Printer {
             alive = node.listAlivePeers();
             unreached = new ArrayList<>(node.listPeers());
         } catch (RuntimeException e) {
-            // It leads no longer.
+            // The node is no longer the leader.
             return List.of();
         }
         List<GroupStatus.Follower> followers = new ArrayList<>();

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a leader which entries this replica can read, so that it sends none that stop a member of an older version.
- * The question is JRaft's SnapshotRequest, which has no other use here, the answer the text of a response. Members
- * from before there was the question refuse it: they read format 1. Thread-safe.
+ * Reports to a leader which entry formats this replica can read, so that the leader sends no entry that would stop a
+ * member of an older release. The request is JRaft's SnapshotRequest, which is otherwise unused; the format is the text
+ * of the response. Members that predate the request reject it, which means format 1. Thread-safe.
  */
 final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     private static final int ASK_MILLIS_MAX = 1000;
@@ -47,7 +47,7 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
         return SnapshotRequest.class.getName();
     }
 
-    /** Asks the others, one after the other, on a thread of its own. */
+    /** Queries the other members one at a time, on a separate thread. */
     static CompletableFuture<MemberFormats> ask(RpcPort port, GroupView group) {
         CompletableFuture<MemberFormats> answer = new CompletableFuture<>();
         Thread.ofVirtual().name("raft-" + group.name() + "-formats").start(() -> {
@@ -74,7 +74,7 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
         return new MemberFormats(lowest, complete);
     }
 
-    /** 0: nobody knows. */
+    /** Returns the member's format, or 0 if it is unknown. */
     private static int ask(RpcPort port, String group, String member) {
         SnapshotRequest question = SnapshotRequest.newBuilder().setGroupId(group).setPeerId(member).build();
         try {

@@ -10,7 +10,7 @@ import com.google.protobuf.Message;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of members that have no room on their disks, see {@link DiskSpaceMonitor}. Thread-safe. */
+/** Receives the full-disk reports of other members; see {@link DiskSpaceMonitor}. Thread-safe. */
 final class FullDiskProcessor extends RpcRequestProcessor<TransferLeaderRequest> {
     private final Function<String, @Nullable JRaftGroup> groups;
 

@@ -13,18 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A new replica's questions to the members it was configured with: is there a group already, and am I one of its
- * initial members? See {@link ReplicaIdentity}.
+ * The bootstrap protocol. A new replica asks its configured peers whether the group already exists, and whether it is
+ * one of the initial members. See {@link ReplicaIdentity}.
  *
- * <p>One round asks each member once. A group is bootstrapped when two rounds, one after the other, found all members
- * new with the same ids: then none of them has voted between the two, so nothing can have been answered that one of
- * them has forgotten. They must also be configured with exactly the same members: two lists that differ, say 1 2 3 and
- * 1 2 4, would found one group twice, each with a majority of its own.
+ * <p>A round queries each peer once. A group is bootstrapped when two consecutive rounds find all members new, with the
+ * same ids. None of them has then voted between the rounds, so none can have forgotten anything that was acknowledged.
+ * All must also be configured with exactly the same members: different lists, such as 1 2 3 and 1 2 4, would bootstrap
+ * the group twice, each time with its own quorum.
  *
- * <p>On the wire these are messages of JRaft's command line service, which has no other use here: the question is a
- * GetPeersRequest with {@code address/id} in the place of the leader, the answer a GetPeersResponse with {@code [id,
- * verdict]} as peers and the initial members ({@code address/id}) as learners; of a new replica, the addresses it is
- * configured with. An older one gives none.
+ * <p>The messages are those of JRaft's CLI service, which is otherwise unused. The request is a GetPeersRequest with
+ * {@code address/id} in the leader field. The response is a GetPeersResponse with {@code [id, verdict]} as peers and
+ * the initial members ({@code address/id}) as learners. A new replica lists its configured addresses as learners
+ * instead, unless it runs an older release, which lists none.
  *
  * <p>Owned by one worker at a time.
  */
@@ -32,18 +32,18 @@ final class GroupBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBootstrap.class);
     private static final int ASK_MILLIS_MAX = 500;
     private static final int TELL_ROUNDS = 30;
-    /** Behind the id of a replica that was admitted and hears of no leader. */
+    /** The suffix on the id of a replica that was admitted but has no contact with a leader. */
     static final String OUTSIDE = "/outside";
 
-    /** What a member says to a new replica. */
+    /** A peer's response to a new replica. */
     enum Verdict {
-        /** I am new as well. */
+        /** The responder is also new. */
         NEW,
-        /** You are an initial member of my group, and here are all. */
+        /** The requester is an initial member of the responder's group; the response lists them all. */
         FOUNDER,
-        /** My group was bootstrapped by another replica with your address: yours has lost its data. */
+        /** The group was bootstrapped with another replica at the requester's address, whose data is lost. */
         STRANGER,
-        /** I was admitted later and do not know the initial members; or the group is not open here. */
+        /** The responder was admitted later and does not know the initial members, or does not have the group open. */
         UNKNOWN
     }
 
@@ -64,14 +64,14 @@ final class GroupBootstrap {
     }
 
     /**
-     * Asks each member once.
+     * Queries each peer once.
      *
-     * @return the initial members if this replica is one of them; null = not known yet
+     * @return the initial members if this replica is one of them; null if that is not known yet
      */
     @Nullable Map<String, String> round() {
         if (!config.initialPeers().contains(config.self())) {
-            // It bootstraps nothing, but tells the members that it waits: they may miss it. If it was one of the
-            // initial members and ended right then, they know it.
+            // This replica does not bootstrap, but announces that it is waiting, in case the group lacks it. If it was
+            // an initial member and stopped during the bootstrap, the peers report that.
             for (String peer : config.initialPeers()) {
                 GetPeersResponse answer = ask(peer);
                 if (answer != null && verdict(answer) == Verdict.FOUNDER) {
@@ -110,7 +110,8 @@ final class GroupBootstrap {
         }
         disagreement = differs;
         if (differs == null && ids.size() < config.initialPeers().size() && ++incomplete % TELL_ROUNDS == 0) {
-            LOG.warn("group {} is not founded yet: of {} only {} are here", config.group(), config.initialPeers(),
+            LOG.warn("group {}: bootstrap is waiting for all of {}, only {} have responded", config.group(),
+                    config.initialPeers(),
                     ids.keySet());
         }
         boolean complete = ids.size() == config.initialPeers().size() && ids.equals(before);
@@ -118,12 +119,12 @@ final class GroupBootstrap {
         return complete ? ids : null;
     }
 
-    /** Whether the last round found everybody new: another one, which may follow at once, can found the group. */
+    /** Returns whether the last round found all members new, so that an immediate second round can bootstrap. */
     boolean isAlmostDone() {
         return before.size() == config.initialPeers().size();
     }
 
-    /** Which member is configured with other members, null = none that has answered. */
+    /** Describes a peer that is configured with different members; null if no responding peer is. */
     @Nullable String disagreement() {
         return disagreement;
     }
@@ -134,12 +135,13 @@ final class GroupBootstrap {
     }
 
     private String difference(String peer, GetPeersResponse answer) {
-        return "group " + config.group() + " is not founded: this replica is configured with the members "
+        return "group " + config.group() + " cannot bootstrap: this replica is configured with the members "
                 + String.join(" ", config.initialPeers()) + " and " + peer + " with "
-                + String.join(" ", answer.getLearnersList()) + ". Give all of them the same list and start them again";
+                + String.join(" ", answer.getLearnersList())
+                + ". Configure the same list on all members and restart them";
     }
 
-    /** This replica was admitted and may not have been added: whoever leads now is told that it waits. */
+    /** Notifies the current leader that this replica was admitted and may still be waiting to be added. */
     void waitsOutside() {
         for (String peer : config.initialPeers()) {
             if (!peer.equals(config.self())) {
@@ -152,8 +154,8 @@ final class GroupBootstrap {
         if (!told) {
             told = true;
             LOG.warn(
-                    "group {} exists, and {} knows another replica by this address: the data in {} is lost. "
-                            + "This replica waits until the leader has removed and added it",
+                    "group {} already exists, and {} knows a different replica at this address: the data in {} is"
+                            + " lost. Waiting for the leader to remove this replica and add it again",
                     config.group(),
                     peer,
                     config.directory());
@@ -197,7 +199,7 @@ final class GroupBootstrap {
         return initialMembers;
     }
 
-    /** The other side: what the replica {@code identity} answers to the new replica {@code address} with {@code id}. */
+    /** Builds the response of the replica {@code identity} to the new replica at {@code address} with {@code id}. */
     static GetPeersResponse answer(
             @Nullable ReplicaIdentity identity, List<String> configured, String address, String id) {
         var answer = GetPeersResponse.newBuilder();

@@ -13,19 +13,19 @@ import org.slf4j.LoggerFactory;
 /**
  * The threads on which JRaft runs the closures of a group.
  *
- * <p>JRaft's shared default is a hand-over queue that rejects when all its threads are busy, and a rejection can escape
- * from the middle of an append or of a step-down. So each group gets a fixed pool with an unbounded queue: a submission
- * never fails. What can be queued is bounded by the proposals and reads in flight.
+ * <p>JRaft's shared default pool has a synchronous queue that rejects tasks when all threads are busy, and a rejection
+ * can propagate from the middle of an append or a step-down. Each group therefore gets a fixed pool with an unbounded
+ * queue, so submission never fails. The proposals and reads in flight bound the queue's length.
  *
- * <p>JRaft keeps the pools in a static map by group name without a way to take one out; so a pool is registered once
- * for the life of the process and counts its users: its threads end when the last replica of that name has closed.
+ * <p>JRaft keeps the pools in a static map by group name and cannot remove one. A pool is therefore registered once for
+ * the life of the process and is reference-counted: its threads exit when the last replica of that name has closed.
  *
  * <p>Thread-safe by its monitor.
  */
 final class GroupThreads {
     private static final Logger LOG = LoggerFactory.getLogger(GroupThreads.class);
 
-    /** One may copy a snapshot, one may wait for a shutdown; two are left for closures. */
+    /** One thread may copy a snapshot and one may wait for a shutdown; two remain for closures. */
     private static final int THREADS = 4;
 
     private static final long IDLE_SECONDS = 30;
@@ -41,13 +41,13 @@ final class GroupThreads {
     }
 
     /**
-     * Runs {@code append}, and within it what JRaft submits to a group's pool.
+     * Runs {@code append}, and runs inline the tasks that JRaft submits to a group's pool meanwhile.
      *
-     * <p>It spares the leader two hand-overs for each entry: when an entry has been put into the log, JRaft has each
-     * follower's replicator woken through the pool, only to make a request and leave it to the transport. The caller
-     * does it itself. It holds the node's lock then, in which JRaft takes replicators' locks elsewhere, too. What is
-     * submitted from within such a task goes to the pool as ever: JRaft may do it under the replicator's lock, which is
-     * not reentrant.
+     * <p>This saves the leader two thread handoffs per entry. After appending an entry, JRaft wakes each follower's
+     * replicator through the pool, only to build a request and pass it to the transport. Here the caller does that
+     * itself. It holds the node's lock, under which JRaft also takes replicator locks elsewhere. Tasks submitted from
+     * within an inlined task go to the pool as usual, because JRaft may submit them under the replicator's lock, which
+     * is not reentrant.
      */
     static void atOnce(Runnable append) {
         Pool.AT_ONCE.set(true);
@@ -81,7 +81,7 @@ final class GroupThreads {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("a task of JRaft failed", e);
+                LOG.error("JRaft task failed", e);
             } finally {
                 AT_ONCE.set(true);
             }

@@ -8,7 +8,7 @@ import dev.balsa.raft.StateMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The read-only view of a {@link JRaftGroup} that its parts get. Thread-safe. */
+/** The read-only view of a {@link JRaftGroup} that its components use. Thread-safe. */
 interface GroupView {
     String name();
 

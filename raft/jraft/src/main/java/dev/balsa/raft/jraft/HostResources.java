@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the groups of a process share.
+ * The resources that the groups of a process share.
  *
- * @param workers run what may block
+ * @param workers run tasks that may block
  * @param journal null, as is {@code logThread}, unless the logs are synced together
  */
 record HostResources(RpcPort port, AddressBook book, Executor workers, FixedThreadsExecutorGroup senders,

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One proposal on its way. Ends exactly once, whoever comes first: the apply thread takes it, JRaft runs it with a
- * failure, the call that proposed it throws, or the group sweeps it out when it closes. JRaft may do two of these for
+ * A proposal in flight. It completes exactly once, with the first of these events: the apply thread takes it, JRaft
+ * runs it with a failure, the proposing call throws, or the group fails it on closing. JRaft may cause two of these for
  * one task.
  *
  * <p>Thread-safe by compare-and-set.
@@ -22,7 +22,7 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
     private final transient GroupView group;
     private final transient Consumer<InFlightProposal> onEnd;
     private final transient Proposal proposal;
-    /** The group's tick when it was proposed: how old it is in time that passed for this process. */
+    /** The group's tick at the time of the proposal. An age in ticks excludes pauses of this process. */
     final long sinceTick;
 
     private final transient StepTimes times;
@@ -37,7 +37,7 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
         this.times = times;
     }
 
-    /** For the apply thread: the proposal of a committed entry, or null if it ended otherwise. */
+    /** For the apply thread: returns the proposal of a committed entry, or null if it has already completed. */
     @Nullable Proposal take() {
         if (!compareAndSet(false, true)) {
             return null;
@@ -47,12 +47,12 @@ final class InFlightProposal extends AtomicBoolean implements Closure {
         return proposal;
     }
 
-    /** JRaft calls it only for what is not applied. */
+    /** JRaft calls this only for entries that are not applied. */
     @Override
     public void run(Status status) {
         fail(
                 status.isOk()
-                        ? new RaftFailure.OutcomeUnknown("JRaft ended the entry without applying it")
+                        ? new RaftFailure.OutcomeUnknown("JRaft completed the entry without applying it")
                         : Failures.ofProposal(status, group.leadership().leader()));
     }
 

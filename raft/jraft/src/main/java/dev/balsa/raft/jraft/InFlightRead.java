@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One read barrier on its way. Ends exactly once. Thread-safe by compare-and-set. */
+/** A read barrier in flight. Completes exactly once. Thread-safe by compare-and-set. */
 final class InFlightRead extends ReadIndexClosure {
     private final GroupView group;
     private final Consumer<InFlightRead> onEnd;
@@ -21,7 +21,7 @@ final class InFlightRead extends ReadIndexClosure {
 
     InFlightRead(GroupView group, Consumer<InFlightRead> onEnd, RaftGroup.ReadDone done, long sinceTick,
             StepTimes times) {
-        // No timer of JRaft for each read: the group looks after those that take too long.
+        // Disables JRaft's per-read timer; the group times out reads itself.
         super(-1);
         this.group = group;
         this.onEnd = onEnd;

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * One replica of one group on JRaft: proposals, read barriers and status. {@link JRaftReplica} opens and closes the
  * JRaft node, and {@link Membership} changes leaders and members. Each part sees the group through a narrow interface.
  *
- * <p>Thread-safe. The JRaft node may be absent at any time, and then the replica reports that it does not lead.
+ * <p>Thread-safe. The JRaft node may be absent at any time, and then the replica reports that it is not the leader.
  */
 final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftReplica.Group, Membership.Group,
         ReadIndexRounds.Group, DiskSpaceMonitor.Group {
@@ -62,16 +62,16 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
     private final AtomicBoolean failed = new AtomicBoolean();
     private final ApplyWatchdog watchdog;
     private final long stallTicks;
-    /** With the leader's address; changed under the monitor. */
+    /** Holds the leader's address, not its name. Modified under the monitor. */
     private volatile Leadership leadership = NOBODY;
     private String leaderName = "";
-    /** This replica is the only voter, so everything that was ever answered has been applied here. */
+    /** True if this replica is the only voter, so every acknowledged write has been applied here. */
     private volatile boolean alone;
     private volatile @Nullable String closed;
-    /** JRaft met an error of its files and is being opened again. */
+    /** Set while JRaft is being reopened after a file error. */
     private volatile @Nullable String paused;
 
-    /** This replica is at an address that is another member's name: it must not answer for that member. */
+    /** True if this replica's address is another member's name. It must not respond on that member's behalf. */
     private volatile boolean mistakable;
 
     private volatile long tick;
@@ -125,11 +125,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return replica.node();
     }
 
-    // What other replicas ask
+    // Requests from other replicas
 
     /**
-     * Answers a new replica; a leader whose member it was takes it out and in again, because it has lost its data. One
-     * that was admitted, and waits outside because the leader changed before it was added, is added.
+     * Responds to a new replica. If that replica is already a member, it has lost its data, so the leader removes it
+     * and adds it again. The leader also adds a replica that was admitted but not added before a leader change.
      */
     Message answerNew(String address, String id) {
         ReplicaIdentity identity = replica.identity();
@@ -141,7 +141,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return GroupBootstrap.answer(identity, config.initialPeers(), address, id);
     }
 
-    /** A leader is about to add this replica. Returns why not, null = welcome. */
+    /** Called before a leader adds this replica. Returns the reason for a refusal, or null if it is ready. */
     @Nullable String admit() {
         return replica.admit();
     }
@@ -157,7 +157,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         if (stopped != null) {
             proposal.failed(new RaftFailure.Closed(stopped));
         } else if (!seen.isLeader() || node == null) {
-            // While the files of the only voter fail there is nobody else to ask.
+            // While the only voter's files are failing, there is no other replica to redirect to.
             String reason = paused;
             proposal.failed(reason != null && alone
                     ? new RaftFailure.Closed(reason)
@@ -175,7 +175,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         }
     }
 
-    /** Why this replica takes no part, or no entries; null = it does. */
+    /** The reason why this replica does not participate or accepts no entries; null if it is healthy. */
     private @Nullable String problem() {
         String reason = closed;
         if (reason == null) {
@@ -197,11 +197,11 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
                 append.run();
             }
         } catch (RuntimeException | Error e) {
-            // It may have forgotten what it had in hand.
+            // JRaft may have lost the entries that it was processing.
             fail(e);
         }
         if (closed != null) {
-            // The sweep of a close may have passed before the proposal was entered.
+            // A concurrent close may have swept the proposals before this one was registered.
             inFlight.fail(new RaftFailure.OutcomeUnknown("the replica has closed"));
         }
     }
@@ -223,8 +223,8 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         } else if (node == null) {
             done.failed(new RaftFailure.NotLeader(seen.leader()));
         } else if (alone && seen.isLeader() && node.isLeader(false)) {
-            // The only voter leads for as long as it lives: no other replica can have answered anything. What this one
-            // answered it had applied before.
+            // The only voter remains leader while it runs, so no other replica can have acknowledged a write. Every
+            // write that this replica acknowledged was applied first.
             done.ready(adapter.appliedIndex());
         } else if (readsInFlight.incrementAndGet() > config.limits().readsInFlightMax()) {
             readsInFlight.decrementAndGet();
@@ -241,7 +241,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         }
     }
 
-    /** A round of our own could not decide. */
+    /** Falls back to JRaft's ReadIndex when one of Balsa's own rounds is inconclusive. */
     @Override
     public void readByJRaft(InFlightRead inFlight) {
         Node node = replica.node();
@@ -260,25 +260,25 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         }
     }
 
-    /** The term that this replica has written down last; it votes in none before that. */
+    /** The term that this replica persisted last. It never votes in a term before persisting it. */
     @Override
     public long writtenTerm() {
         return replica.writtenTerm();
     }
 
-    /** Whether this replica is open and in exactly that term: what another's leader asks. */
+    /** Returns whether this replica is open and in exactly that term, for a remote leader's ReadIndex round. */
     boolean isTerm(long term) {
         return replica.node() != null && closed == null && writtenTerm() == term && !mistakable;
     }
 
-    /** Whether every entry up to this one has been handed to the state machine. */
+    /** Returns whether every entry up to this index has been passed to the state machine. */
     @Override
     public boolean hasHanded(long index) {
         Node node = replica.node();
         return adapter.handedIndex() >= index || node != null && NodeIndexes.applied(node) >= index;
     }
 
-    /** JRaft's apply thread: the state machine has got more entries. */
+    /** Called on JRaft's apply thread after more entries were passed to the state machine. */
     @Override
     public void handed() {
         readIndexRounds.handed();
@@ -289,7 +289,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         readsInFlight.decrementAndGet();
     }
 
-    // Callbacks of JRaft, on its apply thread
+    // JRaft callbacks, on its apply thread
 
     @Override
     public boolean leadsAlone() {
@@ -322,7 +322,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return address;
     }
 
-    /** More is known of where members are; the leader may be one of them. Any thread. */
+    /** Called from any thread when member addresses may have changed, possibly including the leader's. */
     void membersMoved() {
         String moved;
         long term;
@@ -354,19 +354,19 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         alone = isAlone(configuration);
     }
 
-    /** Before a member is added: from now on rounds are needed, whether the change succeeds or not. */
+    /** Called before a member is added. Reads need ReadIndex rounds from here on, even if the change fails. */
     @Override
     public void notAlone() {
         alone = false;
     }
 
-    /** Before members are changed: what a majority is, is JRaft's to say until {@link #onMembershipChangeEnded}. */
+    /** Called before a membership change. JRaft determines the quorum until {@link #onMembershipChangeEnded}. */
     @Override
     public void membersUnsettled() {
         readIndexRounds.stop();
     }
 
-    /** A change of members has ended, or failed. */
+    /** Called when a membership change has completed or failed. */
     @Override
     public void onMembershipChangeEnded() {
         Leadership seen = leadership;
@@ -384,12 +384,12 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         replica.broken(error);
     }
 
-    /** Ends the replica, once. */
+    /** Fails the replica; only the first call has an effect. */
     @Override
     public void fail(Throwable cause) {
         if (failed.compareAndSet(false, true)) {
             closed = "the replica failed: " + cause.getMessage();
-            LOG.error("group {} cannot go on", name(), cause);
+            LOG.error("group {}: the replica failed and cannot continue", name(), cause);
             sweep();
             // Not on JRaft's thread, for which the shutdown of the process waits.
             Thread.ofPlatform().name("raft-" + name() + "-failed").start(() -> machine.failed(cause));
@@ -401,7 +401,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return failed.get();
     }
 
-    // On the host's watch: nothing here takes a lock of JRaft. A replica that is alone waits for its disk
+    // Called by the host's stall watch; nothing here takes a JRaft lock. A sole voter keeps waiting for its disk
 
     int stallTicksMax() {
         return Math.max(1, config.limits().applyStallMaxMillis() / StallWatch.LOOK_MILLIS);
@@ -427,7 +427,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         for (InFlightRead read : reads) {
             if (now - read.sinceTick > readTicks) {
                 read.fail(new RaftFailure.Busy(
-                        "the read barrier was not passed in " + config.limits().readTimeoutMillis() + " ms"));
+                        "read barrier timeout after " + config.limits().readTimeoutMillis() + " ms"));
             }
         }
         room.tick(now);
@@ -446,12 +446,13 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         for (InFlightProposal proposal : proposals) {
             waiting |= proposal.sinceTick < now;
             if (now - proposal.sinceTick > stallTicks) {
-                // In the log, but no majority has written it: disks of others hang. Nobody can say what becomes of it.
-                proposal.fail(new RaftFailure.OutcomeUnknown("not committed in "
+                // The entry is in the log, but no quorum has written it, as when the followers' disks hang. Its outcome
+                // is unknown.
+                proposal.fail(new RaftFailure.OutcomeUnknown("commit timeout after "
                         + config.limits().applyStallMaxMillis() + " ms"));
             }
         }
-        // Not even in the log: it was lost on the way there.
+        // A pending proposal that is not in the log was lost before the append.
         boolean lost = waiting && leadership.isLeader() && NodeIndexes.last(node) <= applied;
         String stall = watchdog.check(now, NodeIndexes.committed(node), applied, adapter.appliedIndex(), lost);
         if (stall != null) {
@@ -472,7 +473,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return closed != null;
     }
 
-    /** Answers proposals with {@code reason} until {@link #resume}. */
+    /** Fails proposals with {@code reason} until {@link #resume}. */
     @Override
     public void pause(String reason) {
         paused = reason;
@@ -483,7 +484,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         paused = null;
     }
 
-    /** Fails everything that waits. What was proposed may be in the log. */
+    /** Fails all pending proposals and reads. The proposals may be in the log. */
     void sweep() {
         for (InFlightProposal proposal : proposals) {
             proposal.fail(new RaftFailure.OutcomeUnknown("the replica has closed"));
@@ -514,7 +515,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         return members().stream().map(names::addressOf).toList();
     }
 
-    /** Where members are, were or are going to be. */
+    /** Returns the addresses of past, current and future members. */
     List<String> knownAddresses() {
         return Stream.concat(config.initialPeers().stream(), members().stream().map(names::placeOf)).toList();
     }
@@ -576,7 +577,7 @@ final class JRaftGroup implements RaftGroup, JRaftStateMachine.Group, JRaftRepli
         };
     }
 
-    // The rest
+    // Snapshots, membership and closing
 
     @Override
     public CompletableFuture<Void> snapshot() {

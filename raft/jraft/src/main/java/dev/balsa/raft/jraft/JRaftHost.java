@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The groups of one process on JRaft: one RPC server, bound to one address, and a few threads that all groups share
- * (the transport's loop and lanes, one clock, work that may block).
+ * (the transport's loop and lanes, one clock, and workers for tasks that may block).
  *
  * <p>Thread-safe.
  */
@@ -50,7 +50,7 @@ public final class JRaftHost implements RaftHost {
         RpcThreads.useVirtualOnes();
     }
 
-    /** Where the replicas of other processes reach this one. Immutable. */
+    /** The address at which the replicas of other processes reach this one. Immutable. */
     public record Listen(String host, int port) {}
 
     private final ThreadPoolExecutor workers;
@@ -58,7 +58,7 @@ public final class JRaftHost implements RaftHost {
     private final ScheduledThreadPoolExecutor clock;
     private final RpcPort port;
     private final List<JRaftGroup> groups = new CopyOnWriteArrayList<>();
-    /** Of groups that are open, or were: each keeps a copy of the book. */
+    /** The directories of groups that are or were open; each holds a copy of the address book. */
     private final Set<Path> directories = ConcurrentHashMap.newKeySet();
 
     private final StallWatch watch;
@@ -72,7 +72,7 @@ public final class JRaftHost implements RaftHost {
     private boolean closed;
 
     /**
-     * In the clear and without a secret, for a network that only replicas can reach.
+     * Creates a host that uses plaintext and no secret, for a network that only replicas can reach.
      *
      * @throws RaftStartException if the address cannot be bound
      */
@@ -86,8 +86,8 @@ public final class JRaftHost implements RaftHost {
     }
 
     /**
-     * @param readLoops loops that read barriers are mostly asked for on: their rounds then start and end there
-     *     without a thread handoff. The caller closes them. Null for none
+     * @param readLoops the event loops on which most read barriers are requested, so that their rounds start and end
+     *     there without a thread handoff. The caller closes them. Null for none
      * @throws RaftStartException if the address cannot be bound
      */
     public JRaftHost(Listen listen, RpcConfig config, @Nullable EventLoopGroup readLoops) {
@@ -122,10 +122,10 @@ public final class JRaftHost implements RaftHost {
     }
 
     /**
-     * Comes before groups start whose directories lie in {@code directory}: their logs are written by one thread, and
-     * synced at once.
+     * Makes the groups under {@code directory} share one log thread and sync their logs together (group commit). Must
+     * be called before those groups start.
      *
-     * @throws RaftStartException if what stands in their journal cannot be read
+     * @throws RaftStartException if their journal cannot be read
      */
     public void shareLog(Path directory) {
         try {
@@ -134,31 +134,28 @@ public final class JRaftHost implements RaftHost {
             logThread = new LogThread(name + "-log", opened, workers);
         } catch (IOException e) {
             throw new RaftStartException(
-                    "the journal of the logs in " + directory + " cannot be read: " + e.getMessage(), e);
+                    "cannot read the log journal in " + directory + ": " + e.getMessage(), e);
         }
     }
 
-    /**
-     * What the configuration calls the members at its Raft addresses, before groups start: so one that moves is known
-     * again.
-     */
+    /** Sets the configured member ids by Raft address, which identify a member that moves. Call before groups start. */
     public void memberIds(Map<String, String> idsByAddress) {
         ids = Map.copyOf(idsByAddress);
     }
 
     /**
-     * Comes before groups start, where members are known by names: two processes that take part as one member would
-     * lose writes.
+     * Verifies that no other process has this name, because two processes acting as one member would lose writes. Call
+     * it before groups start if members are identified by host names.
      *
      * @param name {@code host:port} of this process
-     * @throws RaftStartException if another process answers there, which is known by the same name
+     * @throws RaftStartException if another process responds under the same name
      */
     public void requireOwnName(String name) {
         boolean answered = addressExchange.ask(name);
         port.leave(Endpoints.parse(name));
         if (answered && !port.hasMetItself()) {
-            throw new RaftStartException("another node that runs is called " + name + " too: give one of the two"
-                    + " another node-name, or stop the other if this one takes its place");
+            throw new RaftStartException("another running node is also named " + name + ": change the node-name of one"
+                    + " of them, or stop the other node if this one replaces it");
         }
     }
 
@@ -183,7 +180,7 @@ public final class JRaftHost implements RaftHost {
         return port;
     }
 
-    /** Returns what a group that starts now shares with the others. */
+    /** Returns the shared resources for a group that is starting. */
     HostResources resources() {
         return new HostResources(port, book, workers, senders, journal, logThread);
     }
@@ -231,7 +228,7 @@ public final class JRaftHost implements RaftHost {
         }
     }
 
-    /** Reports a failure like that of any thread, but keeps the clock running. */
+    /** Reports a failure as an uncaught exception, but keeps the clock running. */
     private static void report(Throwable failure) {
         Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
     }

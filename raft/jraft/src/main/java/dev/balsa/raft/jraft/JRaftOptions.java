@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /** Every setting of JRaft that matters, with its reason. Stateless. */
 final class JRaftOptions {
     /**
-     * More would cost CPU while idle and gain nothing: what delays a heartbeat delays them all. With {@link
-     * AlignedTimers} that is one every 80 ms at an election timeout of 350: a follower waits for 270 ms after one that
-     * is missing.
+     * More heartbeats would cost idle CPU and gain nothing, because whatever delays one delays them all. With
+     * {@link AlignedTimers} and an election timeout of 350 ms, the interval is 80 ms, so a follower waits 270 ms after
+     * a missed heartbeat.
      */
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
@@ -24,13 +24,13 @@ final class JRaftOptions {
     private JRaftOptions() {}
 
     /**
-     * What JRaft reads from system properties when its classes load: call before the first use of one. A property that
-     * is set already stays.
+     * Sets the system properties that JRaft reads when its classes load, so call it before using any of them.
+     * Properties that are already set are left unchanged.
      */
     static void setProperties() {
-        // Timers are shared by all groups: a wheel timer per group would wake up a thousand times a second. An election
-        // may wait for
-        // a connection to a dead member, so elections get a few threads of which the others do not depend.
+        // All groups share the timers, because a wheel timer per group would wake up a thousand times a second. An
+        // election may block on a connection to a dead member, so elections get a few threads that no other timer
+        // depends on.
         property("jraft.timer.global_election_timer_workers", "4");
         property("jraft.timer.global_vote_timer_workers", "1");
         property("jraft.timer.global_step_down_timer_workers", "1");
@@ -59,9 +59,9 @@ final class JRaftOptions {
         options.setLogUri(Storages.logDirectory(config).toString());
         options.setRaftMetaUri(Storages.votesDirectory(config).toString());
         options.setSnapshotUri(Storages.snapshotDirectory(config).toString());
-        // The state machine says when a snapshot is due: it knows what its log costs.
+        // The state machine decides when to take a snapshot, because it knows the cost of its log.
         options.setSnapshotIntervalSecs(0);
-        // The follower ends a transfer that makes no progress (RemoteFile), and a dead connection fails this request.
+        // The follower aborts a transfer that makes no progress (RemoteFile), and a dead connection fails this request.
         options.setRpcInstallSnapshotTimeout((int) TimeUnit.DAYS.toMillis(7));
         // The throttle keeps a recovering replica from starving the others.
         options.setSnapshotThrottle(
@@ -75,7 +75,7 @@ final class JRaftOptions {
         options.setSharedTimerPool(true);
         options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
         options.setRpcDefaultTimeout(RPC_TIMEOUT_MILLIS);
-        // JRaft starts a third of these per group, busy or not.
+        // JRaft starts a third of these threads per group, even when idle.
         options.setRpcProcessorThreadPoolSize(6);
         options.setRaftOptions(raft(config));
         return options;
@@ -86,22 +86,22 @@ final class JRaftOptions {
         options.setMaxElectionDelayMs(config.elections().spreadMillis());
         options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
         options.setSync(config.log().sync().getAsBoolean());
-        // Whatever the log does: snapshot metadata is synced here, term and vote by VoteStorage.
+        // Regardless of the log's sync setting, JRaft syncs snapshot metadata, and VoteStorage the term and vote.
         options.setSyncMeta(true);
-        // JRaft's CRC64 of each entry, taken once on the leader and twice on each follower, a byte at a time, was a fifth
-        // of what a replicated write cost. Segments have a CRC32C for each record, and so has each frame between two
-        // processes; RocksDB's log is verified by JRaft's.
+        // JRaft computes a bytewise CRC64 of each entry, once on the leader and twice on each follower, which is a
+        // fifth of the cost of a replicated write. Segment records and RPC frames have their own CRC32C, so only the
+        // RocksDB log needs JRaft's checksum.
         options.setEnableLogEntryChecksum(!config.log().store().equals("segments"));
-        // Lease reads are unsafe under a suspended machine, clock drift, or a follower's fast restart.
+        // Lease reads are unsafe if a machine is suspended, clocks drift, or a follower restarts quickly.
         options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
         options.setReplicatorPipeline(true);
-        // 32 requests of 512 KiB fill any disk or network. JRaft's 256 would put 128 MiB before the next heartbeat,
-        // more than the
-        // transport lets wait, and a refused request makes JRaft send everything unacknowledged again.
+        // A window of 32 AppendEntries requests of up to 512 KiB each (16 MiB) saturates any disk or network. JRaft's
+        // default of 256 would queue 128 MiB ahead of the next heartbeat. That exceeds the transport's queue limit, and
+        // a rejected request makes JRaft resend all unacknowledged entries.
         options.setMaxReplicatorInflightMsgs(32);
         options.setMaxLogsInMemoryBytes(config.log().inMemoryMaxBytes());
         options.setOpenStatistics(false);
-        // Larger than what may be in flight, so that a ring is never the first to be full.
+        // Larger than the in-flight limits, so that those limits are always reached before a ring is full.
         options.setDisruptorBufferSize(ring(config.limits().entriesInFlightMax() + config.limits().readsInFlightMax()));
         return options;
     }

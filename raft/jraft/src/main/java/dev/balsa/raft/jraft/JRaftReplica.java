@@ -27,16 +27,16 @@ import org.slf4j.LoggerFactory;
  * Opens and closes the JRaft node of a group.
  *
  * <pre>
- *   new ──bootstrapped, admitted──► open ◄──► reopening (an error of its files)
+ *   new ──bootstrapped, admitted──► open ◄──► reopening (after a file error)
  *    └────────────────────────► closed ◄──┘
  * </pre>
  *
- * <p>JRaft ends a node for good when a file cannot be written. Most often the disk is full, and it will not be for
- * ever: so the node is closed and opened again in place, with the state machine kept, as soon as there is room. What
- * was being written then was never answered. While the directory cannot be written at all, the replica waits. If it can
- * be, and the replica cannot be opened or fails again and again, the replica fails and its process ends.
+ * <p>JRaft stops a node permanently when a file cannot be written. The usual cause is a full disk, which is temporary,
+ * so the node is closed and reopened in place as soon as there is free space; the state machine is kept. The failed
+ * write was never acknowledged. While the directory cannot be written at all, the replica waits. If the directory is
+ * writable but the replica repeatedly fails or cannot be opened, the replica fails and its process exits.
  *
- * <p>Thread-safe by its monitor; {@link #node} and {@link #identity} may be read by anyone.
+ * <p>Thread-safe by its monitor; {@link #node} and {@link #identity} may be read from any thread.
  */
 final class JRaftReplica {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftReplica.class);
@@ -102,7 +102,10 @@ final class JRaftReplica {
         return identity;
     }
 
-    /** Why the replica cannot serve yet: a conflict during bootstrap, or a snapshot transfer. Null if neither. */
+    /**
+     * The reason why the replica cannot serve yet: a conflict during bootstrap, or a snapshot transfer. Null if
+     * neither.
+     */
     @Nullable String obstacle() {
         GroupBootstrap asking = founding;
         Storages open = storages;
@@ -119,7 +122,7 @@ final class JRaftReplica {
         return open == null || node == null ? 0 : open.logBytes();
     }
 
-    /** The term that this replica has written down last, 0 while it is not open. */
+    /** The term that this replica persisted last; 0 while it is not open. */
     long writtenTerm() {
         Storages open = storages;
         return open == null || node == null ? 0 : open.term();
@@ -145,7 +148,7 @@ final class JRaftReplica {
             } else {
                 if (!config.initialPeers().contains(config.self())) {
                     LOG.warn(
-                            "group {}: {} is not among the initial members {}, it waits to be added",
+                            "group {}: {} is not among the initial members {}, waiting to be added",
                             config.group(),
                             config.self(),
                             config.initialPeers());
@@ -161,7 +164,7 @@ final class JRaftReplica {
         }
     }
 
-    /** First the votes, then the identity: a member without votes would be taken for damaged. */
+    /** Writes the vote file before the identity, because a member without a vote file is treated as corrupt. */
     private void become(ReplicaIdentity member) throws IOException {
         VoteStorage.create(Storages.votesDirectory(config));
         member.write(config.directory());
@@ -182,8 +185,7 @@ final class JRaftReplica {
         boolean ready = false;
         try {
             storages = files;
-            // Published first: JRaft may elect this replica, and run callbacks that ask for the node, before init
-            // returns.
+            // Published first: JRaft may elect this replica, and run callbacks that need the node, before init returns.
             node = opened;
             opening = true;
             ready = opened.init(options);
@@ -197,7 +199,7 @@ final class JRaftReplica {
         }
         if (!ready) {
             node = null;
-            // JRaft does not always end what it did not finish to start.
+            // JRaft does not always clean up after a failed start.
             end(opened, FAILED_START_MILLIS_MAX);
             throw cannotStart(reason(files, thrown), thrown);
         }
@@ -205,8 +207,8 @@ final class JRaftReplica {
     }
 
     /**
-     * An entry that is in the log cannot be read. Whoever needed it does without: a follower would stay behind for
-     * ever, or a lock is never given back. The others have the entry.
+     * Called when a log entry cannot be read. JRaft would continue without it, so a follower would lag forever or a
+     * lock would never be released. The other members have the entry.
      */
     private void unreadable(Exception cause) {
         if (!opening) {
@@ -214,7 +216,7 @@ final class JRaftReplica {
         }
     }
 
-    /** A thread of JRaft has thrown, and forgotten what it had in hand. */
+    /** Called when a JRaft thread has thrown an exception and lost the work that it held. */
     private void lost(Node of, Throwable cause) {
         if (of.equals(node)) {
             group.fail(cause);
@@ -247,18 +249,19 @@ final class JRaftReplica {
             return snapshot;
         }
         return thrown == null
-                ? "log, votes and snapshot in " + config.directory() + " do not fit together, see the lines above"
+                ? "the log, votes and snapshot in " + config.directory() + " are inconsistent, see the preceding log"
+                        + " lines"
                 : thrown.toString();
     }
 
     private RaftStartException cannotStart(@Nullable String reason, @Nullable Throwable cause) {
-        String advice = adapter.wasUnable() ? "Nothing is wrong with its files: leave them as they are"
+        String advice = adapter.wasUnable() ? "Its files are intact: do not modify or delete them"
                 : ReplicaCheck.rejoinAdvice(config.directory());
         String text = ReplicaCheck.refusal(config.group(), config.self(), reason, advice);
         return cause == null ? new RaftStartException(text) : new RaftStartException(text, cause);
     }
 
-    /** The word of a leader that is about to add this replica. Returns why it cannot be added, null = it is ready. */
+    /** Called before a leader adds this replica. Returns the reason why it cannot be added, or null if it is ready. */
     synchronized @Nullable String admit() {
         ReplicaIdentity known = identity;
         if (closed || known == null) {
@@ -269,7 +272,7 @@ final class JRaftReplica {
         }
         try {
             become(known.admitted());
-            LOG.info("group {}: {} is admitted", config.group(), config.self());
+            LOG.info("group {}: {} was admitted as a new member", config.group(), config.self());
             return null;
         } catch (IOException | RaftStartException e) {
             LOG.error("group {}: {} cannot join", config.group(), config.self(), e);
@@ -278,11 +281,12 @@ final class JRaftReplica {
     }
 
     /**
-     * JRaft is in its error state: it neither votes nor appends. On its apply thread, so the work is left to a worker.
+     * Called when JRaft enters its error state, in which it neither votes nor appends. Runs on the apply thread, so a
+     * worker does the recovery.
      */
     void broken(RaftException error) {
         if (opening) {
-            // Whoever opens it gets the exception.
+            // The thread that is opening the node gets the exception.
             return;
         }
         Node open = node;
@@ -293,7 +297,7 @@ final class JRaftReplica {
             group.fail(error);
             return;
         }
-        LOG.error("group {}: the files in {} failed, the replica is opened again: {}", config.group(),
+        LOG.error("group {}: storage error in {}, reopening the replica: {}", config.group(),
                 config.directory(), error.getStatus());
         group.pause("the files in " + config.directory() + " cannot be written: " + error.getStatus().getErrorMsg());
         brokenNode = open;
@@ -343,7 +347,7 @@ final class JRaftReplica {
             }
             try {
                 become(known.bootstrapped(initialMembers));
-                LOG.info("group {} is founded by {}", config.group(), initialMembers.keySet());
+                LOG.info("group {}: bootstrapped with the initial members {}", config.group(), initialMembers.keySet());
             } catch (IOException | RaftStartException e) {
                 group.fail(e);
             }
@@ -351,8 +355,8 @@ final class JRaftReplica {
     }
 
     /**
-     * Whether it may have been admitted by a leader that was deposed before it had added this replica: then nobody
-     * sends it anything. Its own list of members says nothing, because it may come from a snapshot of the time before
+     * Returns whether this replica may have been admitted by a leader that was deposed before adding it, in which case
+     * it receives no messages. Its own configuration is no evidence, because that may come from a snapshot taken before
      * it was removed.
      */
     private boolean isOutside() {
@@ -360,14 +364,15 @@ final class JRaftReplica {
         return known != null && known.member() && known.initialMembers().isEmpty() && ticks - ledTicks >= OUTSIDE_TICKS;
     }
 
-    /** Asks whoever leads to be added if it is no member. */
+    /** Asks the current leader to add this replica if it is not a member. */
     private void waitOutside() {
         nextTicks = ticks + OUTSIDE_TICKS;
         ReplicaIdentity known = identity;
         if (known != null) {
             if (!asksOutside) {
                 asksOutside = true;
-                LOG.warn("group {}: {} hears of no leader; if it is no member any more, it asks to be added",
+                LOG.warn("group {}: {} has no contact with a leader, asking to be added in case it is no longer a"
+                        + " member",
                         config.group(),
                         config.self());
             }
@@ -385,7 +390,7 @@ final class JRaftReplica {
             if (!end(old, config.limits().snapshotCloseMaxMillis())) {
                 brokenNode = null;
                 group.fail(new IllegalStateException(
-                        "a replica whose files failed did not end, so it cannot be opened again"));
+                        "cannot reopen the replica after a storage error: JRaft did not shut down"));
                 return;
             }
         }
@@ -395,12 +400,13 @@ final class JRaftReplica {
                 return;
             }
             try {
-                // Where nothing can be written (read-only, say) JRaft need not try; that is no failed attempt.
+                // If the directory is not writable (read-only, for example), skip JRaft and count no attempt.
                 known.write(config.directory());
             } catch (IOException e) {
                 nextTicks = ticks + UNWRITABLE_TICKS;
                 if (!unwritable) {
-                    LOG.error("group {}: the replica waits until {} can be written", config.group(), config.directory(),
+                    LOG.error("group {}: {} is not writable, will retry reopening the replica", config.group(),
+                            config.directory(),
                             e);
                 }
                 unwritable = true;
@@ -415,17 +421,18 @@ final class JRaftReplica {
             if (reopens > REOPENS_MAX) {
                 brokenNode = null;
                 group.fail(new IllegalStateException(
-                        "the files in " + config.directory() + " failed " + reopens + " times, with room on the disk"));
+                        "the files in " + config.directory() + " failed " + reopens + " times although the disk has"
+                                + " free space"));
                 return;
             }
             try {
                 brokenNode = null;
                 open(known);
                 group.resume();
-                LOG.warn("group {}: the replica is open again", config.group());
+                LOG.warn("group {}: reopened the replica", config.group());
             } catch (RaftStartException e) {
                 brokenNode = old;
-                LOG.error("group {}: the replica cannot be opened yet", config.group(), e);
+                LOG.error("group {}: cannot reopen the replica, will retry", config.group(), e);
             }
         }
     }
@@ -454,8 +461,8 @@ final class JRaftReplica {
     }
 
     /**
-     * Shuts a node down and waits until its threads and files are closed; bounded, because a snapshot may be on its
-     * way, or a lock that JRaft needs for it is never given back.
+     * Shuts a node down and waits until its threads and files are closed. The wait is bounded, because a snapshot may
+     * be in progress, or a lock that JRaft needs may never be released.
      */
     private boolean end(Node opened, int millisMax) {
         NodeRings open = rings;
@@ -474,11 +481,11 @@ final class JRaftReplica {
             down.get(millisMax, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
-            LOG.error("group {}: JRaft did not end in {} ms", group.name(), millisMax);
+            LOG.error("group {}: timeout after {} ms waiting for JRaft to shut down", group.name(), millisMax);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            LOG.error("group {}: JRaft did not end cleanly", group.name(), e.getCause());
+            LOG.error("group {}: JRaft did not shut down cleanly", group.name(), e.getCause());
         }
         return false;
     }

@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what JRaft says to the group's state machine. Never throws into JRaft: an exception there is only logged, or
- * leaves a flag set for ever. What the state machine throws ends the replica.
+ * Adapts JRaft's callbacks to the group's state machine. Never throws into JRaft, where an exception is only logged or
+ * leaves a flag set forever. An exception from the state machine fails the replica.
  *
- * <p>It outlives a JRaft node: when the node is opened again in place, it replays from its last snapshot, and what the
- * state machine has already is skipped. So the state machine sees each entry once.
+ * <p>The adapter outlives a JRaft node. A node that is reopened in place replays from its last snapshot, and entries
+ * that the state machine already has are skipped, so the state machine sees each entry once.
  *
- * <p>Called by one thread at a time, see {@code RingGuard}; the indexes may be read by anyone.
+ * <p>Called by one thread at a time, see {@code RingGuard}; the indexes may be read from any thread.
  */
 final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftStateMachine.class);
@@ -72,7 +72,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         return appliedIndex;
     }
 
-    /** The last entry that the state machine has got; {@link #appliedIndex} runs ahead of it. */
+    /** The last entry passed to the state machine; {@link #appliedIndex} can be ahead of it. */
     long handedIndex() {
         return handedIndex;
     }
@@ -81,12 +81,12 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         return snapshotIndex;
     }
 
-    /** Why the snapshot was not loaded, null = it was. */
+    /** The reason why the snapshot was not loaded, or null if it was. */
     @Nullable String refusal() {
         return refusal;
     }
 
-    /** Whether that was for a reason of this process, and not of the files. */
+    /** Returns whether loading failed because of this process rather than the files. */
     boolean wasUnable() {
         return unable;
     }
@@ -98,9 +98,10 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
                 long index = entries.getIndex();
                 if (index > appliedIndex) {
                     Proposal proposal = entries.done() instanceof InFlightProposal inFlight ? inFlight.take() : null;
-                    // The log keeps reading the same bytes for slow followers: they get a position of their own.
+                    // The log still reads the same buffer for slow followers, so the state machine gets its own
+                    // position.
                     ByteBuffer data = entries.getData().duplicate();
-                    // Before it is handed over: who learns of the entry from the state machine must not read an older index.
+                    // Set first: a thread that learns of the entry from the state machine must not read an older index.
                     appliedIndex = index;
                     machine.apply(index, entries.getTerm(), data, proposal);
                 }
@@ -119,8 +120,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         var saving = new Saving(writer, done);
         if (saving.meta.getLastIncludedIndex() < appliedIndex) {
-            // Opened again in place: what this snapshot holds beyond its index would be applied once more after it.
-            saving.failed(new IOException("the log is being read again up to entry " + appliedIndex));
+            // After a reopen in place, the state is ahead of the snapshot's index, so entries would be applied twice.
+            saving.failed(new IOException("the log is still being replayed up to entry " + appliedIndex));
             return;
         }
         try {
@@ -130,7 +131,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         }
     }
 
-    /** One snapshot on its way to disk; ends once. */
+    /** A snapshot that is being written; completes once. */
     private final class Saving implements StateMachine.SnapshotDone {
         private final SnapshotWriter writer;
         private final SnapshotMeta meta;
@@ -158,11 +159,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
                     added &= writer.addFile(name);
                 }
                 if (!added) {
-                    throw new IOException("a file name was given twice: " + fileNames);
+                    throw new IOException("duplicate snapshot file name in " + fileNames);
                 }
                 snapshotIndex = meta.getLastIncludedIndex();
             } catch (Throwable t) {
-                LOG.error("group {}: the snapshot in {} cannot be completed", group.name(), directory, t);
+                LOG.error("group {}: cannot complete the snapshot in {}", group.name(), directory, t);
                 status = failure(t);
             }
             done.run(status);
@@ -176,7 +177,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             }
         }
 
-        /** Not EIO, which would end the replica: the log is whole, the next snapshot may succeed. */
+        /** Not EIO, which would stop the replica: the log is intact, and the next snapshot may succeed. */
         private static Status failure(Throwable cause) {
             return new Status(RaftError.ECANCELED, "%s", cause);
         }
@@ -199,7 +200,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             snapshotIndex = lastIndex;
             return true;
         } catch (Throwable t) {
-            LOG.error("group {}: the snapshot is not loaded", group.name(), t);
+            LOG.error("group {}: cannot load the snapshot", group.name(), t);
             refusal = t instanceof IOException ? t.getMessage() : t.toString();
             return false;
         }
@@ -212,7 +213,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         return loaded;
     }
 
-    /** Comes again in the same term after a transfer of leadership that did not happen, and at times for no reason. */
+    /** JRaft repeats this call in the same term after an aborted leadership transfer, and sometimes spuriously. */
     @Override
     public void onLeaderStart(long term) {
         if (leadingTerm == term) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Turns the names by which Raft knows the members of a group into the addresses by which everybody else does, and back.
+ * Translates between the names of a group's members, which Raft uses, and their addresses, which all other code uses.
  * Thread-safe.
  */
 final class MemberNames {
@@ -18,8 +18,8 @@ final class MemberNames {
     private final String self;
 
     /**
-     * @param config as it is configured, with today's address of this replica
-     * @param ids of the configured addresses; may be empty
+     * @param config the original configuration, with this replica's current address
+     * @param ids the member ids by configured address; may be empty
      */
     MemberNames(AddressBook book, RaftConfig config, Map<String, String> ids) {
         ids.forEach((address, id) -> addresses.put(id, address));
@@ -28,14 +28,14 @@ final class MemberNames {
         this.self = config.self();
     }
 
-    /** Today's address of this replica. */
+    /** The current address of this replica. */
     String self() {
         return self;
     }
 
     /**
-     * The address of a member as it is configured here: that may be the one it had before it moved, or the one it is
-     * going to. Of one that is not configured, where it is.
+     * Returns a member's address as configured on this node, which may be its address before or after a move. For a
+     * member that is not configured, returns its current address.
      */
     String addressOf(String name) {
         String known = addresses.get(book.idOf(name));
@@ -46,12 +46,12 @@ final class MemberNames {
         return configured.contains(today) || !configured.contains(name) ? today : name;
     }
 
-    /** Where a member is as far as anybody knows. */
+    /** Returns the last known actual address of a member. */
     String placeOf(String name) {
         return book.addressOf(name);
     }
 
-    /** Which of the members is at an address; a replica that is none has its address for a name. */
+    /** Returns the name of the member at an address. The name of a non-member is its address. */
     String nameOf(String address, Collection<String> members) {
         for (String member : members) {
             if (addressOf(member).equals(address)) {

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leadership and changes members, one at a time: the joint change of several members in one step counts only the
- * new ones in a ReadIndex round. What JRaft calls under its write lock may wait for a connection, so it runs on the
- * host's workers.
+ * Performs leadership transfers and single-server membership changes. Members change one at a time because, under joint
+ * consensus, a ReadIndex round counts only the new members. JRaft's calls may block on a connection while holding its
+ * write lock, so they run on the host's workers.
  *
  * <p>Thread-safe.
  */
@@ -34,10 +34,10 @@ final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final int TRANSFER_MILLIS_MIN = 2_000;
     private static final int ADMIT_MILLIS_MAX = 5_000;
-    /** A successor may take so long to apply the last entries; nobody can write meanwhile. */
+    /** The time that a transfer target gets to apply the last entries; no writes are possible meanwhile. */
     private static final int CATCH_UP_MILLIS_MAX = 200;
     private static final int CATCH_UP_LOOK_MILLIS = 10;
-    /** Committed entries that it may not have heard of as committed: they come with the next entry or heartbeat. */
+    /** The tolerated lag of the target's commit index, which only advances with the next entry or heartbeat. */
     private static final long UNHEARD_MAX = 256;
 
     private final HostResources host;
@@ -69,9 +69,9 @@ final class Membership {
     }
 
     /**
-     * JRaft answers OK when it has begun; what counts is who leads next. JRaft waits until the peer has the log. This
-     * one waits a moment until it has applied it, too: a replica that was just started may have much to apply, and as
-     * the leader could serve nobody until it has.
+     * Transfers leadership. JRaft returns OK once a transfer has started, so the result depends on the next leader.
+     * JRaft waits until the peer has the log; this method also waits briefly until the peer has applied it. A replica
+     * that has just started may have many entries to apply, and could serve no client as leader until then.
      */
     CompletableFuture<Boolean> transferLeadership(String peer) {
         var result = new CompletableFuture<Boolean>();
@@ -87,7 +87,8 @@ final class Membership {
                 return;
             }
             if (!hasApplied(peer, NodeIndexes.committed(node))) {
-                LOG.info("group {}: {} has not applied what is committed, and is not handed leadership", group.name(), peer);
+                LOG.info("group {}: leadership transfer to {} skipped: it has not applied all committed entries",
+                        group.name(), peer);
                 result.complete(false);
                 return;
             }
@@ -96,7 +97,7 @@ final class Membership {
             try {
                 Status status = node.transferLeadershipTo(to);
                 if (!status.isOk()) {
-                    LOG.warn("group {}: leadership is not handed to {}: {}", group.name(), peer, status);
+                    LOG.warn("group {}: leadership transfer to {} failed: {}", group.name(), peer, status);
                     result.complete(false);
                 }
             } catch (RuntimeException e) {
@@ -122,14 +123,14 @@ final class Membership {
                 TimeUnit.MILLISECONDS.sleep(CATCH_UP_LOOK_MILLIS);
             }
         } catch (RemotingException e) {
-            LOG.debug("group {}: {} cannot be asked: {}", group.name(), peer, e.getMessage());
+            LOG.debug("group {}: cannot query the applied index of {}: {}", group.name(), peer, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return false;
     }
 
-    /** Someone leads from now on: a transfer has happened, or was given up. */
+    /** Called when a leader is known, which completes the pending transfers as successful or aborted. */
     void leaderIs(String leader, long term) {
         boolean moved = !leader.equals(config.self());
         for (CompletableFuture<Boolean> transfer : transfers) {
@@ -138,8 +139,8 @@ final class Membership {
     }
 
     /**
-     * Adds a replica. First a majority confirms that this replica leads, then the new one is told that it is admitted:
-     * a leader that was deposed without knowing must not wake a replica that lost its data.
+     * Adds a replica. A quorum first confirms this replica's leadership, and only then is the new replica admitted: a
+     * deposed leader that is unaware of it must not activate a replica that has lost its data.
      */
     CompletableFuture<Void> add(String peer) {
         var confirmed = new CompletableFuture<Void>();
@@ -151,12 +152,13 @@ final class Membership {
 
             @Override
             public void failed(RaftFailure failure) {
-                confirmed.completeExceptionally(new IllegalStateException("leadership is not confirmed: " + failure));
+                confirmed.completeExceptionally(new IllegalStateException(
+                        "no quorum confirmed the leadership: " + failure));
             }
         });
         return confirmed.thenCompose(done -> change(peer, node -> {
             if (group.members().contains(peer)) {
-                throw new IllegalStateException(peer + " is a member already");
+                throw new IllegalStateException(peer + " is already a member");
             }
             admit(peer);
             group.notAlone();
@@ -185,25 +187,25 @@ final class Membership {
     CompletableFuture<Void> remove(String peer) {
         return change(peer, node -> {
             if (!group.members().contains(peer)) {
-                throw new IllegalStateException(peer + " is no member");
+                throw new IllegalStateException(peer + " is not a member");
             }
         }, Node::removePeer);
     }
 
     /**
-     * Takes out and in again a member that has lost its data; at most one at a time.
+     * Removes a member that has lost its data and adds it again; at most one at a time.
      *
-     * <p>The leader may change in between. Then the replica is no member any more, and it asks the next leader: that
-     * one adds it if its own configuration names it. If the leader changes after the replica was admitted and before it
-     * counts, it hears of no leader, and asks in the same way. A replica that was taken out by hand stays out unless it
-     * is named there and comes back empty, or had come back so before; adding it is safe in any case, because it gets
-     * all data before it counts.
+     * <p>The leader may change between the two steps. The replica is then no longer a member and asks the next leader,
+     * which adds it if its own configuration lists it. If the leader changes after the replica was admitted but before
+     * it became a voter, the replica has no contact with a leader and asks in the same way. A replica that was removed
+     * manually stays out, unless it is listed in the configuration and returns empty, or has returned empty before.
+     * Adding it is always safe, because it catches up before it votes.
      */
     void rejoin(String peer) {
         String moved = host.book().addressOf(peer);
         if (!moved.equals(peer) && group.members().contains(peer)) {
-            LOG.error("group {}: an empty replica at {} has the name of the member that is at {} now, and is not added: give it "
-                    + "another raft-port", group.name(), peer, moved);
+            LOG.error("group {}: not adding the empty replica at {}: its address is the name of the member that moved"
+                    + " to {}; give it another raft-port", group.name(), peer, moved);
             return;
         }
         if (!rejoining.compareAndSet(false, true)) {
@@ -211,10 +213,11 @@ final class Membership {
         }
         host.workers().execute(() -> {
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
-            // It may have moved as well: then it has its new address for a name.
+            // The replica may also have moved, in which case its name is its new address.
             String before = group.members().contains(peer) ? peer : group.memberAt(peer);
             if (before != null) {
-                LOG.warn("group {}: member {} has lost its data, it is removed and added again", group.name(), before);
+                LOG.warn(
+                        "group {}: member {} has lost its data, removing it and adding it again", group.name(), before);
                 lost.add(peer);
                 removed = remove(before);
             }
@@ -225,15 +228,15 @@ final class Membership {
                     .whenComplete((done, failure) -> {
                         rejoining.set(false);
                         if (failure != null) {
-                            LOG.warn("group {}: {} is not back: {}", group.name(), peer, failure.toString());
+                            LOG.warn("group {}: rejoin of {} failed: {}", group.name(), peer, failure.toString());
                         }
                     });
         });
     }
 
     /**
-     * A new replica that is no member, was not taken out by {@link #rejoin} and is not configured: someone else decides
-     * when it is added.
+     * Does nothing for a new replica that is not a member, was not removed by {@link #rejoin} and is not configured. It
+     * must be added explicitly.
      */
     private static CompletableFuture<Void> removedByHand() {
         return CompletableFuture.completedFuture(null);
@@ -250,7 +253,7 @@ final class Membership {
             try {
                 Node node = group.node();
                 if (node == null || !group.leadership().isLeader()) {
-                    throw new IllegalStateException("members are changed by the leader: "
+                    throw new IllegalStateException("only the leader can change the membership; the leader is "
                             + group.leadership().leader());
                 }
                 prepare.accept(node);

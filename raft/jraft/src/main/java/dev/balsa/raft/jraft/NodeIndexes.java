@@ -3,7 +3,8 @@ package dev.balsa.raft.jraft;
 import com.alipay.sofa.jraft.Node;
 
 /**
- * How far a JRaft node is. JRaft throws for one that is not active: that is 0 here. Each call takes the node's lock.
+ * Reads the indexes of a JRaft node. Returns 0 for an inactive node, for which JRaft throws. Each call takes the node's
+ * lock.
  */
 final class NodeIndexes {
     private NodeIndexes() {}

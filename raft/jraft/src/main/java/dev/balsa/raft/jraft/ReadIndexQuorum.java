@@ -6,15 +6,15 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.List;
 
 /**
- * Counts one ReadIndex round: so many of the other members have to say yes. Asks only as many as are needed, and all
- * others when one says no, cannot be reached or takes its time. Ends once: confirmed, or hopeless as soon as too few
- * are left that could say yes.
+ * Counts the confirmations of one ReadIndex round. It queries only as many members as are needed, and all the others
+ * when one refuses, is unreachable or is slow. A round completes once: as confirmed, or as failed as soon as too few
+ * members remain to form a quorum.
  *
- * <p>Thread-safe by its monitor; the end is told outside of it.
+ * <p>Thread-safe by its monitor; the completion callbacks run outside it.
  */
 abstract class ReadIndexQuorum {
     private final List<Endpoint> others;
-    /** Where in {@link #others} asking begins; fixed for the round, so that nobody is asked, and counted, twice. */
+    /** The start position in {@link #others}; fixed for the round, so that no member is queried or counted twice. */
     private final int first;
 
     private int missing;
@@ -23,8 +23,8 @@ abstract class ReadIndexQuorum {
     private boolean over;
 
     /**
-     * @param first whom of {@code others} to ask first
-     * @param missing how many of them have to say yes, at least 1
+     * @param first the index of the member of {@code others} to query first
+     * @param missing the number of confirmations needed, at least 1
      */
     ReadIndexQuorum(List<Endpoint> others, int first, int missing) {
         this.others = others;
@@ -32,10 +32,10 @@ abstract class ReadIndexQuorum {
         this.missing = missing;
     }
 
-    /** Asks one member; {@code answer} gets a Boolean or an error, later and never in the caller's stack. */
+    /** Queries one member. {@code answer} gets a Boolean or an error asynchronously, never on the caller's stack. */
     abstract void send(Endpoint endpoint, InvokeCallback answer) throws RemotingException;
 
-    /** @param last who made the majority full */
+    /** @param last the member that completed the quorum */
     abstract void confirmed(Endpoint last);
 
     abstract void hopeless();
@@ -48,7 +48,7 @@ abstract class ReadIndexQuorum {
         ask(needed);
     }
 
-    /** It takes its time: those who were not asked may be faster. */
+    /** Queries all remaining members, which may respond sooner than a slow one. */
     void askOthers() {
         ask(others.size());
     }

@@ -16,26 +16,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ReadIndex rounds that a leader makes itself, because JRaft's cost three hand-overs and a heartbeat through each
- * replicator: a question to as many members as are needed, answered on the loop that reads it from the term that the
- * replica has written down ({@link dev.balsa.raft.jraft.rpc.TermSource} says why that suffices).
+ * The leader's own implementation of ReadIndex (Raft thesis, section 6.4). JRaft's costs three thread handoffs and a
+ * heartbeat through each replicator. This one queries only as many members as are needed, and each responds from its
+ * persisted term on the event loop that reads the request ({@link dev.balsa.raft.jraft.rpc.TermSource} explains why
+ * that suffices).
  *
- * <p>What makes a round valid, and who looks after it:
+ * <p>The conditions for a valid round, and how they are ensured:
  *
  * <ul>
- *   <li>This leader has committed an entry of its term: it is said to lead from then on only ({@link
- *       JRaftStateMachine#onLeaderStart}).
- *   <li>It has not voted in a later term itself: its own written term is compared when the round starts.
- *   <li>The majority is one of the configuration in force. While members are changed, {@link Membership} has this class
- *       leave all rounds to JRaft, and so does a leader that begins with a joint configuration.
- *   <li>The read runs when all that was committed at the start of its round has been handed to the state machine.
- *   <li>When too few can say yes, JRaft's own round decides: these are never the reason for a refusal.
+ *   <li>The leader has committed an entry of its term. Only then is it reported as leader
+ *       ({@link JRaftStateMachine#onLeaderStart}).
+ *   <li>The leader has not voted in a later term. Its own persisted term is checked when the round starts.
+ *   <li>The quorum is one of the current configuration. During a membership change, {@link Membership} makes this class
+ *       leave all rounds to JRaft, as does a leader that starts with a joint configuration.
+ *   <li>The read runs once all entries committed at the start of its round have been passed to the state machine.
+ *   <li>If no quorum can confirm, JRaft's own round decides, so these rounds never cause a refusal.
  * </ul>
  *
- * <p>Thread-safe: volatile fields, a concurrent queue.
+ * <p>Thread-safe through volatile fields and concurrent queues.
  */
 final class ReadIndexRounds {
-    /** After so long without an answer the other members are asked, too. */
+    /** After this time without a response, the other members are queried too. */
     private static final int TIMEOUT_MILLIS = 3;
 
     private final Group group;
@@ -43,13 +44,13 @@ final class ReadIndexRounds {
     private final RaftRpc rpc;
     private final EventLoop timer;
     private final Queue<Round> out = new ConcurrentLinkedQueue<>();
-    /** Confirmed, but the state machine does not have everything yet. */
+    /** Confirmed rounds whose read index the state machine has not reached yet. */
     private final Queue<Round> early = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile @Nullable Voters voters;
     private volatile int preferred;
 
-    /** The other members in the term that this replica leads, and what to ask them. */
+    /** The other voters in this leader's term, and the encoded request for them. */
     private static final class Voters {
         final long term;
         final List<Endpoint> others;
@@ -81,9 +82,9 @@ final class ReadIndexRounds {
     }
 
     /**
-     * This replica leads with these members from now on.
+     * Called when this replica is the leader with these members.
      *
-     * @param members null: leave the rounds to JRaft
+     * @param members null to leave the rounds to JRaft
      */
     void leads(long term, @Nullable List<PeerId> members) {
         if (members == null || !members.contains(group.selfPeer())) {
@@ -97,20 +98,20 @@ final class ReadIndexRounds {
         voters = new Voters(term, others, members.size() / 2, RaftRpc.question(config.group(), term));
     }
 
-    /** Members are about to change, or this replica leads no longer. */
+    /** Called before a membership change, and when this replica steps down. */
     void stop() {
         voters = null;
     }
 
-    /** Starts a round for the read; false if JRaft has to do it. */
+    /** Starts a round for the read; returns false if JRaft must handle it. */
     boolean start(Node node, long term, InFlightRead read) {
         Voters now = voters;
         if (now == null || now.term != term || now.needed == 0) {
             return false;
         }
         long index = NodeIndexes.committed(node);
-        // After the index and after the read came: as long as this is the term written here, nobody had this vote for
-        // another.
+        // Checked after the read arrived and the index was taken: while this is the persisted term, this replica has
+        // not voted in a later one.
         if (index == 0 || group.writtenTerm() != term) {
             return false;
         }
@@ -125,7 +126,7 @@ final class ReadIndexRounds {
     private final class Round extends ReadIndexQuorum {
         private final Voters voters;
         private final InFlightRead read;
-        /** What the state machine must have got before the read may run: all that was committed when it came. */
+        /** The read index: the commit index when the read arrived, which the state machine must reach first. */
         private final long index;
 
         private final long startNanos = System.nanoTime();
@@ -146,7 +147,7 @@ final class ReadIndexRounds {
             rpc.confirm(endpoint, voters.question, answer, config.limits().readTimeoutMillis());
         }
 
-        /** True if the read runs; a second call does nothing more. */
+        /** Completes the read if its index is reached, and returns whether it is. Idempotent. */
         boolean readIfHanded() {
             boolean handed = group.hasHanded(index);
             if (handed) {
@@ -157,12 +158,12 @@ final class ReadIndexRounds {
 
         @Override
         void confirmed(Endpoint last) {
-            // Whoever answers first is asked first.
+            // The fastest member is queried first in the next round.
             preferred = voters.others.indexOf(last);
             out.remove(this);
             if (!readIfHanded()) {
                 early.add(this);
-                // The state machine may have got it between the two.
+                // The state machine may have reached the index between the check and the add.
                 handed();
             }
         }
@@ -174,7 +175,7 @@ final class ReadIndexRounds {
         }
     }
 
-    /** The state machine has got more. */
+    /** Called when the state machine has received more entries. */
     void handed() {
         if (!early.isEmpty()) {
             early.removeIf(Round::readIfHanded);
@@ -187,7 +188,7 @@ final class ReadIndexRounds {
         }
     }
 
-    /** Asks the other members for rounds that are out for longer than a round should take. */
+    /** Queries the remaining members for rounds that are overdue. */
     private void tick() {
         watching.set(false);
         long now = System.nanoTime();

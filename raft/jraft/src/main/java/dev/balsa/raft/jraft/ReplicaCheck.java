@@ -36,7 +36,7 @@ public final class ReplicaCheck {
     }
 
     static String rejoinAdvice(Path directory) {
-        return "Do not delete single files. If a majority of the other members is healthy, move " + directory
-                + " away and start again: the replica then rejoins with a copy of their data";
+        return "Do not delete individual files. If a majority of the other members is healthy, move " + directory
+                + " away and restart: the replica then rejoins with a copy of their data";
     }
 }

@@ -14,28 +14,25 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Who this replica is, on disk beside its log: so that a replica that has lost its data is not taken for the one it
- * was. Raft counts on a voter to remember; JRaft lets a replica with an empty directory vote with the members it was
- * configured with, and can so elect a leader without entries that were answered.
+ * The identity of a replica, stored next to its log, so that a replica that has lost its data is not mistaken for its
+ * former self. Raft requires voters to have persistent state. JRaft lets a replica with an empty directory vote among
+ * its configured members, which can elect a leader that lacks acknowledged entries.
  *
- * <p>A replica draws its {@code id} when it finds an empty directory. It is <em>new</em> then, runs no Raft, and
- * becomes a
- * <em>member</em> in one of two ways:
+ * <p>A replica generates a random {@code id} when it finds an empty directory. It is then <em>new</em>, does not run
+ * Raft, and becomes a <em>member</em> in one of two ways:
  *
  * <ul>
- *   <li><b>Bootstrap.</b> All initial members are new: each asks all others, twice, and when all answered the same both
- * times, the
- *       group is bootstrapped by exactly these ids. Each initial member keeps the list. An initial member that comes
- * late (it was killed in between) has its
- *       old id and is still welcome; one whose directory was wiped has another id and is not.
- *   <li><b>Admission.</b> The leader of an existing group, confirmed by a majority at that moment, adds it as a new
- * member. So a
- *       wiped replica comes back by being removed and added; the leader does that by itself when such a replica asks.
+ *   <li><b>Bootstrap.</b> All initial members are new. Each queries all others twice, and if the responses are the same
+ *       both times, the group is bootstrapped with exactly these ids. Each initial member stores the list. An initial
+ *       member that is late (because it was killed in between) still has its id and is accepted; one whose directory
+ *       was wiped has a different id and is not.
+ *   <li><b>Admission.</b> The leader of an existing group, just confirmed by a quorum, adds it as a new member. A wiped
+ *       replica therefore rejoins by being removed and added, which the leader does automatically at its request.
  * </ul>
  *
- * <p>A group of one founds itself. Immutable.
+ * <p>A single-member group bootstraps itself. Immutable.
  *
- * @param initialMembers address to id; empty = new, or admitted
+ * @param initialMembers ids by address; empty for a new or admitted replica
  */
 record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> initialMembers) {
     private static final String FILE_NAME = "identity";
@@ -58,8 +55,8 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
     }
 
     /**
-     * The name by which the group knows the replica in that directory, wherever it is today: the address with which it
-     * became a member. Before that, it is its address.
+     * Returns the member name of the replica in that directory: the address with which it became a member, regardless
+     * of its current address. Before it is a member, its name is its current address.
      */
     static String nameOf(RaftConfig config) {
         try {
@@ -67,12 +64,12 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             ReplicaIdentity known = Files.exists(file) ? decode(SafeFile.read(file, MAGIC)) : null;
             return known != null && known.member ? known.self : config.self();
         } catch (IOException e) {
-            // Whoever opens the replica says what is wrong.
+            // The error is reported when the replica is opened.
             return config.self();
         }
     }
 
-    /** Reads the identity in the group's directory, or draws one if the directory is empty. */
+    /** Reads the identity in the group's directory, or generates one if the directory is empty. */
     static ReplicaIdentity readOrDraw(RaftConfig config) throws IOException {
         Path file = config.directory().resolve(FILE_NAME);
         if (!Files.exists(file)) {
@@ -115,7 +112,7 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
         }
     }
 
-    /** A term above 0 was written after the log was opened for the first time. */
+    /** A term above 0 is written only after the log was first opened, so the log must exist. */
     private static void refuseMissing(Path directory) throws IOException {
         if (VoteStorage.termIn(directory.resolve(Storages.VOTES)) > 0 && !holdsAny(directory.resolve(Storages.LOG))) {
             throw new DamagedFileException(directory.resolve(Storages.LOG), 0, "the log is missing");

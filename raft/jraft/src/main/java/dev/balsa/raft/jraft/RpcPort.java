@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port on which a process answers other replicas, and its way to ask them. JRaft's command line service is left
- * out: it would let anyone on the network change the members.
+ * The port on which a process serves other replicas, and its client for requests to them. JRaft's CLI service is not
+ * registered, because it would let any host on the network change the membership.
  *
  * <p>Thread-safe.
  */
@@ -57,13 +57,13 @@ final class RpcPort implements AutoCloseable {
         }
     }
 
-    /** Where questions for confirmation leave: on the loops that ask them, if there are such. */
+    /** Returns the transport for ReadIndex requests: the one on the readers' event loops, if there is one. */
     RaftRpc readRpc() {
         RaftRpc own = ownReadRpc;
         return own == null ? rpc : own;
     }
 
-    /** Where members are, see {@link AddressBook}. */
+    /** Sets the source of member addresses; see {@link AddressBook}. */
     void addresses(AddressBook book) {
         rpc.memberLocator(book);
         if (ownReadRpc != null) {
@@ -71,12 +71,12 @@ final class RpcPort implements AutoCloseable {
         }
     }
 
-    /** A member is elsewhere now. */
+    /** Reports that a member's address has changed. */
     void found(Endpoint name) {
         rpc.found(name);
     }
 
-    /** Whether a question has ever come back to this process. */
+    /** Returns whether a request of this process has ever reached the process itself. */
     boolean hasMetItself() {
         return rpc.hasMetItself();
     }
@@ -86,17 +86,17 @@ final class RpcPort implements AutoCloseable {
         client.closeConnection(endpoint);
     }
 
-    /** Who answers such questions of other processes. */
+    /** Sets the source of terms for the ReadIndex requests of other processes. */
     void termSource(TermSource recorder) {
         rpc.termSource(recorder);
     }
 
-    /** Empty options for a node that talks through this port. */
+    /** Returns empty options for a node that communicates through this port. */
     NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
         return rpc.nodeOptions(committed, behind);
     }
 
-    /** Asks another process and waits for its answer: for a thread that may block. */
+    /** Sends a request to another process and blocks until the response arrives. */
     Object ask(Endpoint endpoint, Message request, int timeoutMillis) throws RemotingException, InterruptedException {
         return client.invokeSync(endpoint, request, timeoutMillis);
     }

@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is either the old one or the new one after a crash, and that tells when it was damaged.
+ * A small checksummed file that is replaced atomically: after a crash it has either the old or the new content.
  *
  * <pre>
  * magic 4 bytes | length of the content 4 | CRC32C of the content 4 | content
@@ -31,7 +31,7 @@ final class SafeFile {
         Path temporary = temporary(file);
         // Not a channel: an interrupt would close it and hide whether the fsync has failed.
         try (RandomAccessFile out = new RandomAccessFile(temporary.toFile(), "rw")) {
-            // Not emptied first: it may hold the last room that there is.
+            // Not truncated first, because the file may hold the last free block of the disk.
             out.write(bytes.array(), 0, bytes.limit());
             out.setLength(bytes.limit());
             out.getFD().sync();
@@ -44,18 +44,19 @@ final class SafeFile {
         return file.resolveSibling(file.getFileName() + ".tmp");
     }
 
-    /** Takes the block that the next {@link #write} of a short content needs, so that it works on a full disk. */
+    /** Allocates the block that the next short {@link #write} needs, so that it succeeds on a full disk. */
     static void reserveSpace(Path file) {
         try (RandomAccessFile out = new RandomAccessFile(temporary(file).toFile(), "rw")) {
             out.write(0);
         } catch (IOException _) {
-            // Then the next write needs room of its own, and says so if there is none.
+            // The next write then allocates its own space, and reports an error if there is none.
         }
     }
 
     /**
-     * As {@link #read}, for what others are about to rely on: a process that was killed, or whose disk failed, before
-     * it had synced the directory leaves a file that is seen now and gone after a power failure.
+     * Like {@link #read}, but also syncs the directory, for content that other replicas will rely on. If a process was
+     * killed, or its disk failed, before it synced the directory, the file is visible but would vanish in a power
+     * failure.
      */
     static byte[] readToKeep(Path file, int magic) throws IOException {
         byte[] content = read(file, magic);

@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 /**
  * A snapshot in the directory of a stopped replica. Immutable.
  *
- * @param directory of its files
- * @param lastIndex of the last entry that it contains
- * @param members of the group at that entry, learners not counted
+ * @param directory the directory of its files
+ * @param lastIndex the index of the last entry that it includes
+ * @param members the number of members at that entry, excluding learners
  */
 public record SavedSnapshot(Path directory, long lastIndex, int members) {
     private static final Pattern NAME = Pattern.compile(Snapshot.JRAFT_SNAPSHOT_PREFIX + "([0-9]{1,18})");
 
-    /** The snapshots of the replica in {@code groupDirectory}, newest first; nothing is read but names. */
+    /** Lists the snapshots of the replica in {@code groupDirectory}, newest first. Reads only directory names. */
     public static List<Path> list(Path groupDirectory) throws IOException {
         Path all = groupDirectory.resolve(Storages.SNAPSHOTS);
         if (!Files.isDirectory(all)) {
@@ -37,7 +37,7 @@ public record SavedSnapshot(Path directory, long lastIndex, int members) {
         return List.copyOf(found);
     }
 
-    /** Index of the last entry in a snapshot by its directory's name, or -1 for another name. */
+    /** Returns a snapshot's last index from its directory name, or -1 if the name is not that of a snapshot. */
     public static long index(Path directory) {
         var name = NAME.matcher(directory.getFileName().toString());
         return name.matches() ? Long.parseLong(name.group(1)) : -1;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the leader's snapshot, in place of JRaft's stop-and-wait copier. The messages are JRaft's own, so leaders of
- * every version serve it. After a failure the bytes stay in the temporary directory; the next attempt resumes there if
+ * every release serve it. After a failure the bytes stay in the temporary directory; the next attempt resumes there if
  * the manifest, which holds the checksums, is the same.
  *
  * <p>Runs on its own thread. JRaft reads the outcome after {@link #join}.
@@ -71,7 +71,7 @@ final class SnapshotDownload extends SnapshotCopier {
             } catch (RemoteFile.TransferException | InterruptedException e) {
                 fail(RaftError.ECANCELED, e);
             } catch (IOException e) {
-                // JRaft closes the replica after EIO, and JRaftReplica reopens it when the disk has room.
+                // JRaft closes the replica after EIO, and JRaftReplica reopens it when the disk has free space.
                 fail(RaftError.EIO, e);
             } catch (RuntimeException | Error e) {
                 fail(RaftError.EINTERNAL, e);
@@ -136,7 +136,7 @@ final class SnapshotDownload extends SnapshotCopier {
         var response = new CompletableFuture<GetFileResponse>();
         GetFileRequest request = GetFileRequest.newBuilder().setReaderId(readerId).setFilename(file).setOffset(offset)
                 .setCount(count).setReadPartly(true).build();
-        // A connection that has broken is opened again; if that fails, so does the request.
+        // Reconnects if the connection is broken; if that fails, so does the request.
         boolean _ = options.getRaftClientService().connect(leader);
         var _ = options.getRaftClientService().getFile(leader, request, (int) STALL_MAX.toMillis(),
                 new RpcResponseClosureAdapter<>() {

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
- * The list of a snapshot's files with their lengths and checksums, in a file of its own beside them. JRaft checks
- * neither the content of the files nor its own metadata, so the manifest holds both: {@link #verify} finds any
- * difference.
+ * The list of a snapshot's files with their lengths and checksums, stored in a separate file next to them. JRaft
+ * verifies neither the files' content nor its own metadata, so the manifest covers both, and {@link #verify} detects
+ * any difference.
  *
  * <p>Immutable.
  */
@@ -91,11 +91,11 @@ final class SnapshotManifest {
         return lengths;
     }
 
-    /** A name comes from another replica too: it must not lead out of the directory. */
+    /** Prevents path traversal, because a name may come from another replica. */
     private static Path inside(Path directory, String name) throws IOException {
         Path file = directory.resolve(name).normalize();
         if (!directory.normalize().equals(file.getParent())) {
-            throw new IOException("a snapshot's file must lie in its directory: " + name);
+            throw new IOException("snapshot file is outside the snapshot directory: " + name);
         }
         return file;
     }

@@ -8,13 +8,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A snapshot that somebody wants, with all that the state machine had got by then.
+ * A request for a snapshot that includes all entries that the state machine had received at the time of the request.
  *
- * <p>JRaft counts entries as applied when all of their range are, and the whole log that is read after a start is one
- * range. Before that it sees nothing new since the last snapshot, does nothing, and says that all went well. So it is
- * asked again until there is one.
+ * <p>JRaft counts entries as applied only when their whole range is, and the log replayed at startup is one range.
+ * Until then it sees nothing new since the last snapshot, does nothing, and reports success. The request is therefore
+ * retried until a snapshot exists.
  *
- * <p>It also makes directories while it is asked: that is no work for a caller's loop. Thread-safe: immutable.
+ * <p>JRaft also creates directories during the call, so the call must not run on the caller's event loop. Immutable and
+ * thread-safe.
  */
 final class SnapshotRequest {
     private static final int AGAIN_MILLIS = 50;
@@ -25,7 +26,7 @@ final class SnapshotRequest {
     private final long index;
     private final CompletableFuture<Void> saved = new CompletableFuture<>();
 
-    /** @param workers may be blocked */
+    /** @param workers an executor whose tasks may block */
     SnapshotRequest(JRaftReplica replica, JRaftStateMachine machine, Executor workers) {
         this.replica = replica;
         this.machine = machine;
@@ -33,7 +34,7 @@ final class SnapshotRequest {
         this.index = machine.appliedIndex();
     }
 
-    /** Has it written; completes when it is in place. */
+    /** Starts the snapshot; completes when it is in place. */
     CompletableFuture<Void> save() {
         try {
             workers.execute(this::ask);

@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks each second whether the host's clock goes on, which takes JRaft's locks, and whether JRaft's threads do. It
- * takes no such lock itself and waits for no disk, so that it can say what holds everything else up. Time is counted in
- * looks: a process that was stopped for a while is not blamed for it. A disk may take seconds for an fsync; what takes
- * longer than {@code applyStallMaxMillis} ends the replica, so that others can lead.
+ * Checks once a second that JRaft's threads and the host's clock, which takes JRaft's locks, are making progress. The
+ * watch takes no such lock and does no disk I/O, so it can report what blocks everything else. Time is counted in
+ * checks, so a pause of the process does not count as a stall. An fsync may take seconds; a stall longer than
+ * {@code applyStallMaxMillis} fails the replica, so that another member can lead.
  *
- * <p>Owned by its thread; the clock tells {@link #begins} and {@link #ends}.
+ * <p>Owned by its thread; the clock calls {@link #begins} and {@link #ends}.
  */
 final class StallWatch implements AutoCloseable {
     static final int LOOK_MILLIS = 1_000;
@@ -30,7 +30,7 @@ final class StallWatch implements AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(this::tick, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The clock turns to a group. */
+    /** Called when the clock starts a group's tick. */
     void begins(JRaftGroup group, long tick) {
         ticks = tick;
         ticking = group;
@@ -47,7 +47,7 @@ final class StallWatch implements AutoCloseable {
         tickingBefore = held;
         ticksBefore = now;
         if (held != null && looks > held.stallTicksMax()) {
-            held.stalled("a lock of JRaft is held");
+            held.stalled("a JRaft lock has been held");
         }
         for (JRaftGroup group : groups) {
             group.checkForStall();

@@ -31,9 +31,9 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WALRecoveryMode;
 
-/** Makes the files of one replica: log, votes, snapshots. Owned by the group that starts. */
+/** Creates the storages of one replica: log, votes and snapshots. Owned by the starting group. */
 final class Storages implements JRaftServiceFactory {
-    /** Name of the directory of snapshots in the replica's. */
+    /** The name of the snapshot directory within the replica's directory. */
     static final String SNAPSHOTS = "snapshots";
     static final String LOG = "log";
     static final String VOTES = "votes";
@@ -48,8 +48,8 @@ final class Storages implements JRaftServiceFactory {
     private volatile @Nullable DurableSnapshots snapshots;
 
     /**
-     * @param journal of all groups of the process; null = there is none
-     * @param unreadable hears of an entry that the log has and cannot read, at once and on any thread
+     * @param journal the journal shared by all groups of the process, or null
+     * @param unreadable called immediately, on any thread, when an entry in the log cannot be read
      */
     Storages(RaftConfig config, @Nullable Journal journal, Consumer<Exception> unreadable) {
         this.config = config;
@@ -75,12 +75,12 @@ final class Storages implements JRaftServiceFactory {
         try {
             return storage == null ? 0 : storage.getFirstLogIndex();
         } catch (RuntimeException e) {
-            // It is being opened or closed.
+            // The log is being opened or closed.
             return 0;
         }
     }
 
-    /** What the log has on disk, in bytes; 0 while it is not open. */
+    /** The size of the log on disk, in bytes; 0 while it is not open. */
     long logBytes() {
         LogStorage storage = log;
         try {
@@ -90,7 +90,7 @@ final class Storages implements JRaftServiceFactory {
                 default -> lengthOfFiles(logDirectory(config));
             };
         } catch (IllegalStateException | UncheckedIOException e) {
-            // It is being opened or closed, or one of its files was just removed.
+            // The log is being opened or closed, or one of its files was just removed.
             return 0;
         }
     }
@@ -103,15 +103,15 @@ final class Storages implements JRaftServiceFactory {
         }
     }
 
-    /** The term that this replica has written down last, 0 before it has read it. */
+    /** The term that this replica persisted last; 0 until it has been read. */
     long term() {
         VoteStorage storage = votes;
         return storage == null ? 0 : storage.getTerm();
     }
 
     /**
-     * The members of the newest configuration in the log; null while it is a joint one, which needs two majorities. For
-     * a moment in which nobody changes it.
+     * The members of the newest configuration in the log; null if it is a joint configuration, which needs two
+     * majorities. Call it only while no membership change is in progress.
      */
     @Nullable List<PeerId> steadyMembers() {
         ConfigurationManager known =
@@ -130,7 +130,7 @@ final class Storages implements JRaftServiceFactory {
         return storage == null ? null : storage.transfer();
     }
 
-    /** What the log found wrong with itself while it opened, null = nothing. */
+    /** The problem that was detected while the log was opened, or null. */
     @Nullable String logProblem() {
         return switch (log) {
             case VerifiedLog verified -> verified.problem();
@@ -190,11 +190,9 @@ final class Storages implements JRaftServiceFactory {
 
         private static DBOptions options() {
             return StorageOptionsFactory.getDefaultRocksDBOptions()
-                    // RocksDB's default stops quietly at the first damaged record and forgets all that follow. This
-                    // mode
-                    // forgives only an incomplete record at the very end: its fsync had not returned, so nobody was
-                    // told it
-                    // was written.
+                    // By default RocksDB silently stops at the first corrupt record and drops all later ones. This mode
+                    // tolerates only an incomplete last record: its fsync had not returned, so it was never
+                    // acknowledged.
                     .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                     .setParanoidChecks(true)
                     .setMaxTotalWalSize(256L << 20)

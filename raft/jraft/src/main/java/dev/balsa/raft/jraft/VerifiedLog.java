@@ -10,11 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log whose every record is read and compared with its checksum before the replica may vote. JRaft by itself meets a
- * damaged record only when it needs it, and a replica that is still able to vote by then has promised what it cannot
- * keep.
+ * A log that verifies the checksum of every record before the replica may vote. JRaft alone detects a corrupt record
+ * only when it needs it, and until then the replica votes on the strength of entries that it cannot deliver.
  *
- * <p>Owned by JRaft's log manager, as the log below.
+ * <p>Owned by JRaft's log manager, like the underlying log.
  */
 final class VerifiedLog implements LogStorage {
     private final LogStorage log;
@@ -29,7 +28,7 @@ final class VerifiedLog implements LogStorage {
         this.unreadable = unreadable;
     }
 
-    /** What is wrong with the log, null = nothing known. */
+    /** The problem found in the log, or null. */
     @Nullable String problem() {
         return problem;
     }
@@ -48,7 +47,7 @@ final class VerifiedLog implements LogStorage {
         }
         problem = firstProblem();
         if (problem != null) {
-            // Nobody else closes a log that JRaft was told it could not have.
+            // JRaft does not close a log whose init has failed.
             log.shutdown();
         }
         return problem == null;
@@ -67,7 +66,7 @@ final class VerifiedLog implements LogStorage {
                 return "the log in " + path + " is damaged: the checksum of entry " + index + " is wrong";
             }
             if (entry.getId().getIndex() != index || entry.getId().getTerm() < termBefore) {
-                return "the log in " + path + " is damaged: entry " + index + " says it is " + entry.getId();
+                return "the log in " + path + " is damaged: entry " + index + " has the unexpected id " + entry.getId();
             }
             termBefore = entry.getId().getTerm();
         }
@@ -93,7 +92,7 @@ final class VerifiedLog implements LogStorage {
     public @Nullable LogEntry getEntry(long index) {
         LogEntry entry = log.getEntry(index);
         if (entry == null && index >= log.getFirstLogIndex() && index <= log.getLastLogIndex()) {
-            // JRaft takes it for an entry of term 0, and would cut the log there.
+            // JRaft would treat null as an entry of term 0 and truncate the log there.
             var missing = new LogEntryCorruptedException("the log in " + path + " has lost entry " + index);
             unreadable.accept(missing);
             throw missing;

@@ -18,15 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Term and vote of a replica. Unlike JRaft's own: always fsynced, whatever the log does, because a vote that is
- * forgotten can be given twice in one term; with a checksum; and a file that is missing from a replica that has voted
- * is an error, not term 0. Room for the next vote is kept: members with full disks can still elect who serves reads.
+ * The persistent term and vote of a replica. Unlike JRaft's own storage, it is always fsynced, regardless of the log's
+ * setting, because a lost vote could be granted twice in one term. It has a checksum, and a missing file on a replica
+ * that has voted is an error, not term 0. Space for the next vote is reserved, so members with full disks can still
+ * elect a leader to serve reads.
  *
  * <pre>
  * term 8 bytes | vote as text, empty = none
  * </pre>
  *
- * Called under the node's write lock; the term may be read by anyone.
+ * Called under the node's write lock; the term may be read from any thread.
  */
 final class VoteStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteStorage.class);
@@ -35,11 +36,11 @@ final class VoteStorage implements RaftMetaStorage {
 
     private final Path file;
     private @Nullable NodeImpl node;
-    /** Written before any vote in it is given, so others may ask for it at any time: see TermSource. */
+    /** Persisted before any vote is granted in it, so other threads may read it at any time; see TermSource. */
     private volatile long term;
     /**
-     * A write failed: JRaft goes on in the new term for a moment, and a later vote must not be written under the old
-     * one.
+     * Set after a failed write. JRaft briefly continues in the new term, and a later vote must not be persisted with
+     * the old term.
      */
     private boolean failed;
 
@@ -92,7 +93,7 @@ final class VoteStorage implements RaftMetaStorage {
         }
         String text = new String(content, Long.BYTES, content.length - Long.BYTES, StandardCharsets.UTF_8);
         if (!text.isEmpty() && !vote.parse(text)) {
-            throw new DamagedFileException(file, Long.BYTES, "it names no member: " + text);
+            throw new DamagedFileException(file, Long.BYTES, "the vote is not a valid member name: " + text);
         }
         return vote;
     }
@@ -112,7 +113,7 @@ final class VoteStorage implements RaftMetaStorage {
             return true;
         } catch (IOException e) {
             failed = true;
-            LOG.error("cannot write term {} and vote {}", newTerm, newVote, e);
+            LOG.error("cannot write term {} and vote {} to {}", newTerm, newVote, file, e);
             NodeImpl owner = node;
             if (owner != null) {
                 owner.onError(new RaftException(

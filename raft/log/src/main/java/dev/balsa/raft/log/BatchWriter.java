@@ -6,14 +6,14 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes a batch into one reused buffer and writes it: one write for a batch that fits, several for a larger one.
- * Owned by the thread that holds the log's append lock. Allocates nothing.
+ * Encodes a batch into a reusable buffer and writes it, with one write if it fits and several otherwise. Owned by the
+ * thread that holds the log's append lock. Does not allocate.
  */
 final class BatchWriter {
     /**
-     * Zeros are written ahead of the records in steps of this size. The fdatasync that follows then pays for the
-     * allocation of blocks once in a step instead of each time; measured as good as zeroing the whole file, which
-     * would hold up the log when it rolls.
+     * Zeros are written ahead of the records in steps of this size, so that fdatasync pays for block allocation once
+     * per step instead of on every write. This measures as fast as zeroing the whole file, which would stall the log
+     * when it rolls to a new segment.
      */
     private static final int STRIDE_BYTES = 256 << 10;
 
@@ -36,7 +36,7 @@ final class BatchWriter {
         return buffer;
     }
 
-    /** How many bytes the records of a batch take; throws if its indexes do not follow each other. */
+    /** Returns the size of a batch's records in bytes; throws if its indexes are not consecutive. */
     static long measure(EntryBatch batch) {
         long bytes = 0;
         long first = batch.index(0);
@@ -44,19 +44,20 @@ final class BatchWriter {
             int length = batch.payload(i).remaining();
             if (batch.index(i) != first + i || length > RecordFormat.LENGTH_MAX) {
                 throw new IllegalArgumentException(
-                        "entry " + batch.index(i) + " of " + length + " bytes at " + i + " of a batch from " + first);
+                        "non-consecutive or oversized entry " + batch.index(i) + " of " + length + " bytes at " + i
+                                + " of a batch from " + first);
             }
             bytes += RecordFormat.bytes(length);
         }
         if (bytes > Integer.MAX_VALUE - SegmentHeader.DATA_START - Long.BYTES) {
-            throw new IllegalArgumentException("a batch of " + bytes + " bytes");
+            throw new IllegalArgumentException("batch too large: " + bytes + " bytes");
         }
         return bytes;
     }
 
     /**
-     * Writes all entries behind the segment's end and stages them. Returns where they end. After an exception {@link
-     * #writtenEnd} says how far bytes may have come.
+     * Writes all entries after the segment's end and stages them. Returns their end offset. After an exception,
+     * {@link #writtenEnd} bounds the bytes that may have been written.
      */
     long write(Segment segment, EntryBatch batch, long syncedIndex) throws IOException {
         long salt = segment.header().salt();
@@ -89,7 +90,7 @@ final class BatchWriter {
         return at;
     }
 
-    /** How far the last {@link #write} may have changed the file. */
+    /** The offset up to which the last {@link #write} may have changed the file. */
     long writtenEnd() {
         return writtenEnd;
     }
@@ -118,8 +119,8 @@ final class BatchWriter {
     }
 
     /**
-     * The header stands at the buffer's begin. The checksum needs the whole payload, so that it goes through the
-     * buffer twice.
+     * Writes a record larger than the buffer, whose header is at the buffer's start. The checksum covers the whole
+     * payload, so the payload passes through the buffer twice.
      */
     private void writeLarge(Segment segment, long offset, ByteBuffer payload) throws IOException {
         int header = RecordFormat.HEADER_BYTES;
@@ -144,7 +145,7 @@ final class BatchWriter {
         buffer.clear();
     }
 
-    /** Puts {@code count} bytes of the padded payload behind the header's place. */
+    /** Copies {@code count} bytes of the padded payload into the buffer, after the header. */
     private void fill(ByteBuffer payload, long from, int count) {
         int header = RecordFormat.HEADER_BYTES;
         int real = (int) Math.max(0, Math.min(count, payload.remaining() - from));
@@ -172,7 +173,7 @@ final class BatchWriter {
         try {
             segment.zero(end, to, zeros);
         } catch (IOException e) {
-            // Only speed is lost: the batch itself is written, and a disk that is full or broken says so at its own
+            // Only performance suffers: the batch is written, and a full or failing disk is reported by the batch's own
             // write or fdatasync.
         }
         segment.prepared(to);

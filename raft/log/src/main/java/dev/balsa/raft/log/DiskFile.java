@@ -12,20 +12,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /**
- * A file of the file system. Thread-safe.
+ * A log file on the file system. Thread-safe.
  *
- * <p>The JDK closes a FileChannel under everybody when one of its users is interrupted, and pools interrupt their
- * threads when they shut down. A log must not end with that: the channel is opened again, the step repeated, and the
- * thread's interrupt kept for later.
+ * <p>The JDK closes a FileChannel for all its users when one of them is interrupted, and pools interrupt their threads
+ * when they shut down. The log must survive that, so the channel is reopened, the operation is repeated, and the
+ * thread's interrupt status is restored afterwards.
  *
- * <p>An fdatasync is never repeated: after one that failed the system takes the pages for clean, and the next one says
- * that they are on the disk although they never got there. So it has a channel of its own, of a kind that no interrupt
- * closes, and its first failure is its last word.
+ * <p>An fdatasync is never retried. After a failure the kernel marks the pages clean, so the next call succeeds
+ * although they never reached the disk. Syncing therefore uses a separate channel, of a kind that interrupts do not
+ * close, and its first failure is permanent.
  */
 final class DiskFile implements LogFile {
     /**
-     * The JDK copies heap buffers through a direct one of their size that it keeps per thread: ask for this much at a
-     * time.
+     * The maximum size of one heap read. The JDK copies heap buffers through a cached per-thread direct buffer of the
+     * same size.
      */
     private static final int HEAP_READ_MAX_BYTES = 128 << 10;
 
@@ -44,7 +44,7 @@ final class DiskFile implements LogFile {
         this(path, writable, DiskSync::open);
     }
 
-    /** @param syncs opens what syncs the file; called once the file is there */
+    /** @param syncs opens the file's sync handle; called once the file exists */
     DiskFile(Path path, boolean writable, DiskSync.Opener syncs) throws IOException {
         this.path = path;
         this.options = writable
@@ -54,7 +54,8 @@ final class DiskFile implements LogFile {
                 ? FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE)
                 : FileChannel.open(path, options);
         try {
-            // Before anything is written: a failure is told to those who had the file open when it happened.
+            // Opened before any write, because the kernel reports a writeback error only to descriptors that were open
+            // when it occurred.
             this.sync = writable ? syncs.open(path) : DiskSync.NONE;
         } catch (IOException e) {
             channel.close();

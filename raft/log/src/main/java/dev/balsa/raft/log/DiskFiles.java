@@ -17,14 +17,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A directory of the file system, held by a lock file so that two processes never write one log. Owned by its log. */
+/**
+ * A log directory on the file system, guarded by a lock file so that two processes never write the same log. Owned by
+ * its log.
+ */
 final class DiskFiles implements LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DiskFiles.class);
     private static final String LOCK_FILE = "lock";
 
     private final Path directory;
     private final @Nullable FileChannel lock;
-    /** One thread, while there is something to delete. */
+    /** A single thread, which exists only while there are files to delete. */
     private final ThreadPoolExecutor discards = new ThreadPoolExecutor(
             1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-log-discard").factory());
 
@@ -41,7 +44,8 @@ final class DiskFiles implements LogFiles {
     }
 
     /**
-     * For reading a stopped node's log. Throws if a node has it open. Changes nothing, so it works on read-only media.
+     * Locks a stopped node's log for reading. Throws if a node has it open. Writes nothing, so it works on read-only
+     * media.
      */
     static DiskFiles lockShared(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -62,7 +66,7 @@ final class DiskFiles implements LogFiles {
         }
         if (held == null) {
             channel.close();
-            throw new IOException("The log in " + directory + " is open in another process or group: stop it first");
+            throw new IOException("the log in " + directory + " is open in another process or group: stop it first");
         }
         return channel;
     }
@@ -109,7 +113,7 @@ final class DiskFiles implements LogFiles {
             try {
                 delete(name);
             } catch (IOException e) {
-                LOG.warn("{} is not needed any more and cannot be deleted: {}", path(name), e.toString());
+                LOG.warn("cannot delete the obsolete log file {}: {}", path(name), e.toString());
             }
         });
     }
@@ -126,7 +130,7 @@ final class DiskFiles implements LogFiles {
 
     @Override
     public void close() throws IOException {
-        // Whoever opens the directory next may use what is left of them: nothing may be deleted under his hands.
+        // The next owner of the directory may reuse the remaining files, so no deletion may run after this.
         discards.shutdownNow();
         boolean interrupted = false;
         while (!discards.isTerminated()) {

@@ -9,19 +9,18 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings what was written to one file to the disk. The first failure is final: from then on {@link #force} throws,
- * whoever asks, until the file is written anew. Thread-safe: one sync at a time, so that nobody takes the silence after
- * another's failure for success.
+ * Syncs one file to disk. The first failure is permanent: {@link #force} then throws for every caller until the file is
+ * rewritten. Thread-safe: syncs are serialized, so that no caller mistakes a silent return after another's failure for
+ * success.
  *
- * <p>An interrupt closes a {@link java.nio.channels.FileChannel}, also in the middle of an fsync, and hides what became
- * of it. An {@link AsynchronousFileChannel} stays open, and its {@code force} is the same system call in the caller's
- * thread.
+ * <p>An interrupt closes a {@link java.nio.channels.FileChannel}, even during an fsync, and hides the result. An
+ * {@link AsynchronousFileChannel} stays open, and its {@code force} makes the same system call on the caller's thread.
  */
 public final class DiskSync implements Closeable {
     /** For files that are only read. */
     static final DiskSync NONE = new DiskSync(() -> {}, () -> {});
 
-    /** Makes the sync of a file that exists. */
+    /** Opens the sync handle of an existing file. */
     interface Opener {
         DiskSync open(Path file) throws IOException;
     }
@@ -45,7 +44,7 @@ public final class DiskSync implements Closeable {
         return new DiskSync(() -> channel.force(false), channel::close);
     }
 
-    /** Brings the names in a directory to the disk. */
+    /** Syncs the entries of a directory to disk. */
     public static void directory(Path directory) throws IOException {
         try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
@@ -58,7 +57,7 @@ public final class DiskSync implements Closeable {
         if (parent != null && !Files.isDirectory(directory)) {
             createDirectories(parent);
             Files.createDirectories(directory);
-            // A directory that may be written but not read cannot be opened for a sync.
+            // A directory that is writable but not readable cannot be opened for a sync.
             if (Files.isReadable(parent)) {
                 directory(parent);
             }
@@ -66,7 +65,7 @@ public final class DiskSync implements Closeable {
         return directory;
     }
 
-    /** Brings a file that was written by others to the disk, with its length. They must have written it just now. */
+    /** Syncs a file and its length to disk. The file must have just been written, through another descriptor. */
     public static void file(Path file) throws IOException {
         try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
@@ -76,7 +75,7 @@ public final class DiskSync implements Closeable {
     synchronized void force() throws IOException {
         IOException before = failure;
         if (before != null) {
-            throw new IOException("An earlier fsync has failed: " + before.getMessage(), before);
+            throw new IOException("an earlier fsync failed: " + before.getMessage(), before);
         }
         try {
             force.run();

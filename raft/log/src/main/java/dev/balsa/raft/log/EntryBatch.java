@@ -3,8 +3,8 @@ package dev.balsa.raft.log;
 import java.nio.ByteBuffer;
 
 /**
- * Entries to append, seen through one object so that nothing is allocated per entry. Read by the appending thread
- * only, during {@link SegmentLog#append}. {@code i} counts from 0; indexes are contiguous.
+ * A view of the entries to append, as one object so that nothing is allocated per entry. Read only by the appending
+ * thread, during {@link SegmentLog#append}. {@code i} counts from 0; indexes are contiguous.
  */
 public interface EntryBatch {
     int count();
@@ -15,15 +15,12 @@ public interface EntryBatch {
 
     RecordType type(int i);
 
-    /**
-     * The bytes between position and limit. The log changes neither; it asks more than once and must get the same
-     * bytes.
-     */
+    /** The bytes between position and limit. The log changes neither. Repeated calls must return the same bytes. */
     ByteBuffer payload(int i);
 
-    /** Whether {@link #mark} means something. */
+    /** Returns whether {@link #mark} is valid. */
     boolean hasMark(int i);
 
-    /** A number that the caller wants back with the entry, such as a checksum of its own. */
+    /** An opaque number that is stored and returned with the entry, such as the caller's own checksum. */
     long mark(int i);
 }

@@ -15,17 +15,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log for the small batches of several logs: one write and one fdatasync for what has arrived in all of them.
+ * A shared write-ahead log for the small batches of several logs (group commit): one write and one fdatasync cover the
+ * new entries of all of them.
  *
- * <p>Each batch is written to its own log as well, but not synced there. So the journal is read only when a log is
- * opened: what a power failure has taken from the log's end is appended to it again. When the journal has become long,
- * the logs are synced, and it begins anew ({@link #checkpoint}).
+ * <p>Each batch is also written to its own log, but not synced there. The journal is therefore read only when a log is
+ * opened, to restore the tail that a power failure has lost. When the journal grows long, the logs are synced and the
+ * journal is truncated ({@link #checkpoint}).
  *
- * <p>It is a {@link SegmentLog} itself, with one record for each write ({@link JournalRound}), and made when it is
- * first needed. An entry in it belongs to the log with that id and epoch: what was cut off since had been synced
- * before.
+ * <p>The journal is itself a {@link SegmentLog}, with one record per write ({@link JournalRound}), and is created on
+ * first use. An entry in it applies only to the log with the same id and epoch, because a log is synced before a
+ * truncation changes its epoch.
  *
- * <p>One thread writes ({@link Part#add}, {@link #write}, {@link #due}). All else is thread-safe by the monitor.
+ * <p>One thread writes ({@link Part#add}, {@link #write}, {@link #due}). Everything else is thread-safe by the monitor.
  */
 public final class Journal implements Closeable {
     static final SegmentLogConfig CONFIG =
@@ -34,9 +35,9 @@ public final class Journal implements Closeable {
     private static final int ROUND_BYTES_MAX = 256 << 10;
     private static final long RETRY_NANOS = 10_000_000_000L;
 
-    /** Where the logs are that stand in a journal, and where it is itself. */
+    /** Access to the journal's own files and to the logs that it covers. */
     interface Logs {
-        /** Opens the log of that name, which nobody else has open; null if it is gone. */
+        /** Opens the log of that name, which must not be open elsewhere; returns null if it no longer exists. */
         @Nullable SegmentLog open(String name) throws IOException;
 
         boolean haveJournal() throws IOException;
@@ -48,7 +49,7 @@ public final class Journal implements Closeable {
     private final long bytesMax;
     private final boolean isNew;
     private final Map<String, Part> parts = new HashMap<>();
-    /** Logs that an earlier process has left in the journal, and that nobody has opened yet. */
+    /** Logs that have entries from an earlier process in the journal, and that have not been opened yet. */
     private final Set<String> left = new HashSet<>();
     private final Set<String> opening = new HashSet<>();
 
@@ -57,7 +58,7 @@ public final class Journal implements Closeable {
     private final AtomicLong bytes = new AtomicLong();
     private volatile @Nullable SegmentLog rounds;
     private volatile boolean settling;
-    /** When the logs could last not be synced, 0 = they could. */
+    /** The time of the last failed checkpoint; 0 if the last one succeeded. */
     private volatile long failedNanos;
     private volatile long bytesDue;
 
@@ -73,10 +74,10 @@ public final class Journal implements Closeable {
     }
 
     /**
-     * The journal of all logs {@code directory/NAME/log}.
+     * Opens the journal of all logs {@code directory/NAME/log}.
      *
-     * @param bytesMax how long it may become until the logs are synced
-     * @throws LogDamagedException if something that was synced is not intact
+     * @param bytesMax the journal size at which the logs are synced
+     * @throws LogDamagedException if synced data is corrupt
      */
     public static Journal open(Path directory, long bytesMax) throws IOException {
         return new Journal(new JournalFiles(directory), bytesMax);
@@ -97,29 +98,29 @@ public final class Journal implements Closeable {
         }
     }
 
-    /** A log is going to be opened, and to {@link #join} or to {@link #fail}. */
+    /** Announces that a log is being opened; {@link #join} or {@link #fail} must follow. */
     public synchronized void opens(String name) {
         opening.add(name);
     }
 
-    /** A log could not be opened: the journal keeps what it has of it. */
+    /** Reports that a log could not be opened. The journal keeps that log's entries. */
     public synchronized void fail(String name) {
         opening.remove(name);
         left.add(name);
     }
 
     /**
-     * Brings back to a log that was just opened what it has lost, and lets it take part.
+     * Replays the lost entries into a log that was just opened, and registers the log with the journal.
      *
-     * @param listener hears of configurations among it
-     * @throws IOException if something is missing; the log must be closed
+     * @param listener receives the configurations among the replayed entries
+     * @throws IOException if entries are missing; the log must then be closed
      */
     public synchronized Part join(String name, SegmentLog log, LogListener listener) throws IOException {
         SegmentLog journal = rounds;
         if (log.isJournalled()) {
             if (journal == null || isNew && !parts.containsKey(name)) {
-                throw new IOException("the end of the log of " + name + " may stand in the directory '"
-                        + JournalFiles.NAME + "' beside it, which is missing");
+                throw new IOException("the tail of the log of " + name + " may be in the sibling directory '"
+                        + JournalFiles.NAME + "', which is missing");
             }
             log.sync(false);
             forEach(journal, found -> restore(found, log, listener));
@@ -147,7 +148,7 @@ public final class Journal implements Closeable {
         }
     }
 
-    /** A log that takes part. Owned by the thread that appends to it. */
+    /** A log that uses the journal. Owned by the thread that appends to it. */
     public final class Part {
         private final byte[] name;
         private final SegmentLog log;
@@ -160,8 +161,8 @@ public final class Journal implements Closeable {
         }
 
         /**
-         * Adds the entries that the log gets next to what {@link #write} writes. False if they must be synced in the
-         * log itself: there is no room here, or those before them are neither here nor on the disk.
+         * Adds the log's next entries to the next {@link #write}. Returns false if they must be synced in the log
+         * itself, because the journal has no space, or the preceding entries are neither in the journal nor synced.
          */
         public boolean add(EntryBatch batch) {
             if (batch.index(0) - 1 > Math.max(Math.max(last, adding), log.syncedIndex()) || !isOpen()) {
@@ -170,7 +171,7 @@ public final class Journal implements Closeable {
             try {
                 log.beginJournal();
             } catch (IOException e) {
-                // The append that follows says what the matter is.
+                // The following append reports the error.
                 return false;
             }
             if (!round.add(name, log, batch)) {
@@ -181,18 +182,18 @@ public final class Journal implements Closeable {
             return true;
         }
 
-        /** Whether an entry that is appended now stands in the journal, so that the log need not be synced for it. */
+        /** Returns whether an entry that is being appended is in the journal, so that the log need not be synced. */
         public boolean has(long index) {
             return index <= last;
         }
 
-        /** The log is cut: the next entries may have indexes that stand here. */
+        /** Called when the log is truncated, after which new entries may reuse indexes that are in the journal. */
         public void cut() {
             last = 0;
         }
     }
 
-    /** Whether the journal takes more. It is made with the first entry, before a log relies on it. */
+    /** Returns whether the journal accepts entries. Creates it on first use, before any log relies on it. */
     private boolean isOpen() {
         SegmentLog journal = rounds;
         try {
@@ -206,7 +207,7 @@ public final class Journal implements Closeable {
         }
     }
 
-    /** On return all that was added is on the disk. After an exception nothing of it counts. */
+    /** Writes and syncs all added entries. After an exception, none of them counts as written. */
     public void write() throws IOException {
         SegmentLog journal = rounds;
         try {
@@ -225,10 +226,10 @@ public final class Journal implements Closeable {
     }
 
     /**
-     * Whether it is time to {@link #checkpoint}. Asked by the thread that writes, when all that it has written here has
-     * been appended to the logs.
+     * Checks whether a {@link #checkpoint} is due. Called by the writing thread once all entries that it wrote to the
+     * journal have been appended to the logs.
      *
-     * @return how far the journal can be dropped once the logs are synced, 0 = it is not time
+     * @return the index up to which the journal can be truncated once the logs are synced, or 0 if none is due
      */
     public long due() {
         SegmentLog journal = rounds;
@@ -243,9 +244,9 @@ public final class Journal implements Closeable {
     }
 
     /**
-     * Syncs all logs and drops what stands before {@code index}. Takes a while; writes go on meanwhile.
+     * Syncs all logs and drops the records before {@code index}. This is slow; writes continue meanwhile.
      *
-     * @throws IOException if a log cannot be synced; the journal keeps what it has
+     * @throws IOException if a log cannot be synced; the journal then keeps its records
      */
     public synchronized void checkpoint(long index) throws IOException {
         failedNanos = System.nanoTime();
@@ -273,7 +274,7 @@ public final class Journal implements Closeable {
         }
     }
 
-    /** Comes after the logs were closed. If all of them were synced, nothing stays in the journal. */
+    /** Must be called after the logs are closed. If all of them were synced, the journal is left empty. */
     @Override
     public synchronized void close() throws IOException {
         try (SegmentLog journal = rounds) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 record JournalFiles(Path directory) implements Journal.Logs {
     static final String NAME = "journal";
 
-    /** Where the journal of a log is. */
+    /** Returns the journal directory of a log. */
     static Path besideLog(Path log) {
         Path group = Objects.requireNonNull(log.toAbsolutePath().normalize().getParent());
         return group.resolveSibling(NAME);

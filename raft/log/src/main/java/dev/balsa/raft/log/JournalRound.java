@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one write of a {@link Journal} holds: entries of several logs, as the payload of one record. Owned by the thread
- * that writes.
+ * The content of one {@link Journal} write: entries of several logs, as the payload of one record. Owned by the writing
+ * thread.
  *
  * <pre>
  * for each entry
- *  0 int   length of the payload   4 byte type   5 byte flags: 1 = the mark means something
+ *  0 int   length of the payload   4 byte type   5 byte flags: 1 = the mark is valid
  *  6 short length of the name
  *  8 long  id of the log   16 long its epoch   24 long index   32 long term   40 long mark
  * 48       name of the log in UTF-8, payload
@@ -29,7 +29,7 @@ final class JournalRound implements EntryBatch {
         entries = ByteBuffer.allocateDirect(bytesMax).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** False, and nothing is added, if there is no room for all. */
+    /** Adds a batch. Returns false, and adds nothing, if it does not fit completely. */
     boolean add(byte[] name, SegmentLog log, EntryBatch batch) {
         long bytes = 0;
         for (int i = 0; i < batch.count(); i++) {
@@ -55,7 +55,7 @@ final class JournalRound implements EntryBatch {
         return entries.position() == 0;
     }
 
-    /** The round is complete and stands at {@code index} of the journal. */
+    /** Completes the round as the journal's record at {@code journalIndex}. */
     EntryBatch at(long journalIndex) {
         index = journalIndex;
         entries.flip();
@@ -71,12 +71,15 @@ final class JournalRound implements EntryBatch {
         /** @throws LogDamagedException if there is a gap between the log and this entry */
         void requireIndex(long next) throws LogDamagedException {
             if (entry().index() != next) {
-                throw new LogDamagedException(entry().file(), entry().offset(), next, "this entry of " + name()
-                        + " expected, entry " + entry().index() + " stands there");
+                throw new LogDamagedException(entry().file(), entry().offset(), next, "expected this entry of " + name()
+                        + ", found entry " + entry().index());
             }
         }
 
-        /** False if it belongs to another log of that name, or the log was cut since: then it was synced before. */
+        /**
+         * Returns false if the entry belongs to another log of that name, or the log has been truncated since, in which
+         * case the entry was synced first.
+         */
         boolean isOf(long id, long now) {
             return logId == id && epoch == now;
         }

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what stands in a {@link Journal} behind the end of one log that nobody has open. Owned by one thread. */
+/** Reads the entries in a {@link Journal} that follow the end of one closed log. Owned by one thread. */
 final class JournalTail implements Closeable {
     /** Opens the journal for reading. */
     interface Opener {
@@ -25,12 +25,12 @@ final class JournalTail implements Closeable {
         this.last = meta.firstIndex() - 1;
     }
 
-    /** The log itself has this entry. */
+    /** Records that the log itself has this entry. */
     void follows(long index) {
         last = index;
     }
 
-    /** The next entry that the log lacks, null = there is none. */
+    /** Returns the next entry that the log lacks, or null if there is none. */
     @Nullable LogRecord next() throws IOException {
         if (!meta.journalled()) {
             return null;

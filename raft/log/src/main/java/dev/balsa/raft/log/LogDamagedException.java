@@ -2,10 +2,7 @@ package dev.balsa.raft.log;
 
 import java.io.IOException;
 
-/**
- * Bytes that had reached the disk are not there any more, or not as they were written. Names the place; nothing was
- * changed.
- */
+/** Thrown when bytes that had reached the disk are missing or corrupt. Names the location; no file was changed. */
 public final class LogDamagedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +13,7 @@ public final class LogDamagedException extends IOException {
     /**
      * @param offset in the file, in bytes
      * @param index of the entry that was expected there, -1 if the damage is not in a record
-     * @param expected what should be there and what is
+     * @param expected a description of what was expected and what was found
      */
     LogDamagedException(String file, long offset, long index, String expected) {
         super("Damaged log: " + file + " at offset " + offset + (index < 0 ? "" : ", entry " + index) + ": "

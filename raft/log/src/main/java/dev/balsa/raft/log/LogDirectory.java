@@ -7,15 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the files of a log say before a record is read: which segments are alive, with a pending cut taken as done.
- * Immutable; reading it changes nothing.
+ * The state of a log's files before any record is read: the live segments, with a pending truncation treated as
+ * complete. Immutable; reading it changes nothing.
  *
  * @param meta null if there is no log here yet
  * @param segments first indexes of the live segments, ascending
- * @param dead first indexes of segments that a cut or a dropped prefix left behind
+ * @param dead first indexes of the segments that a suffix or prefix truncation left behind
  * @param spares names of files kept for reuse
- * @param syncedIndex everything alive up to it was synced
- * @param lastIndexKept from a pending cut; Long.MAX_VALUE if there is none
+ * @param syncedIndex all live entries up to this index were synced
+ * @param lastIndexKept from a pending truncation; Long.MAX_VALUE if there is none
  */
 record LogDirectory(
         @Nullable LogMeta meta,
@@ -42,7 +42,7 @@ record LogDirectory(
         if (!files.exists(LogMeta.FILE)) {
             if (!found.isEmpty()) {
                 throw new LogDamagedException(
-                        files.path(LogMeta.FILE), 0, -1, "the log's metadata expected, there are segments only");
+                        files.path(LogMeta.FILE), 0, -1, "the log's metadata is missing, but segments exist");
             }
             return new LogDirectory(null, List.of(), List.of(), spares, 0, Long.MAX_VALUE);
         }
@@ -67,13 +67,13 @@ record LogDirectory(
                 segments.isEmpty() ? first <= syncedIndex && first <= lastIndexKept : segments.getFirst() > first;
         if (missing) {
             String there =
-                    segments.isEmpty() ? "no segment is there" : "the first segment begins at " + segments.getFirst();
+                    segments.isEmpty() ? "there is no segment" : "the first segment begins at " + segments.getFirst();
             throw new LogDamagedException(
-                    files.path(LogMeta.FILE), 0, first, "the log begins with this entry, " + there);
+                    files.path(LogMeta.FILE), 0, first, "the log should begin with this entry, but " + there);
         }
     }
 
-    /** What must be true of the {@code i}-th live segment. */
+    /** Returns the bounds that the {@code i}-th live segment must satisfy. */
     SegmentWalk.Bounds bounds(int i) {
         boolean sealed = i + 1 < segments.size();
         long last = sealed ? segments.get(i + 1) - 1 : lastIndexKept;

@@ -4,20 +4,20 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One open file, addressed by position. Reads may run beside a write. */
+/** One open file, addressed by position. Reads may run concurrently with a write. */
 interface LogFile extends Closeable {
-    /** Fills the buffer as far as the file reaches. */
+    /** Fills the buffer, or reads up to the end of the file. */
     void read(ByteBuffer into, long position) throws IOException;
 
-    /** Writes all of the buffer; after an exception the buffer's position tells how much may have been written. */
+    /** Writes the whole buffer. After an exception, the buffer's position shows how much may have been written. */
     void write(ByteBuffer from, long position) throws IOException;
 
-    /** Returns when what was written is on the disk (fdatasync). */
+    /** Returns when all written data is on disk (fdatasync). */
     void force() throws IOException;
 
     long size() throws IOException;
 
-    /** Makes the file this long if it is shorter; what is new reads as zeros. */
+    /** Extends the file to this length if it is shorter; the new bytes read as zeros. */
     void extend(long bytes) throws IOException;
 
     @Override

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The directory of one log, reduced to what the log does with it, so that tests can halt, fail or forget at every step.
- * {@link DiskFiles} is the real one.
+ * The directory operations that a log needs, as an interface so that tests can inject a crash, an error or data loss at
+ * every step. {@link DiskFiles} is the real implementation.
  */
 interface LogFiles extends Closeable {
     /** Names of the files, in no order. */
@@ -14,7 +14,7 @@ interface LogFiles extends Closeable {
 
     boolean exists(String name) throws IOException;
 
-    /** Opens for reading and writing; creates the file if it is not there. */
+    /** Opens a file for reading and writing, and creates it if it does not exist. */
     LogFile open(String name) throws IOException;
 
     /** Opens for reading. */
@@ -27,17 +27,17 @@ interface LogFiles extends Closeable {
     void delete(String name) throws IOException;
 
     /**
-     * Deletes a file when there is time: for the system to give a large one back can take a tenth of a second on a busy
-     * disk. After a crash it may still be there.
+     * Deletes a file in the background, because freeing a large file can take a tenth of a second on a busy disk. The
+     * file may still exist after a crash.
      */
     void discard(String name) throws IOException;
 
     void syncDirectory() throws IOException;
 
-    /** For messages. */
+    /** Returns the path of a file, for messages. */
     String path(String name);
 
-    /** Gives the directory free for others. Files that are open stay so. */
+    /** Unlocks the directory. Open files stay open. */
     @Override
     void close() throws IOException;
 }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** No space left for a batch. Nothing of it is in the log; the same batch may be appended again when there is space. */
+/**
+ * Thrown when there is no disk space for a batch. None of the batch is in the log; it may be retried once there is
+ * space.
+ */
 public final class LogFullException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +15,7 @@ public final class LogFullException extends IOException {
         super(message, cause);
     }
 
-    /** The JDK has no type for ENOSPC and EDQUOT; the system's text is all there is. */
+    /** The JDK has no exception type for ENOSPC and EDQUOT, so the system's message is the only indication. */
     static boolean isFull(IOException e) {
         @Nullable String message = e.getMessage();
         if (message == null) {

@@ -1,18 +1,18 @@
 package dev.balsa.raft.log;
 
-/** Hears what is found while a log is opened. Called by the opening thread. */
+/** Listener for what is found while a log is opened. Called by the opening thread. */
 public interface LogListener {
-    /** A listener that does not care. */
+    /** A listener that ignores everything. */
     LogListener NONE = new LogListener() {};
 
-    /** A live entry of type {@link RecordType#CONFIGURATION}, in order of index. */
+    /** Called for each live entry of type {@link RecordType#CONFIGURATION}, in index order. */
     default void configuration(LogRecord entry) {}
 
     /**
-     * The end of the log held the remains of a write whose fdatasync had never returned. They were cut off; nobody
-     * had been told that they were there.
+     * Called when the log ended in a torn write, whose fdatasync never returned. The write was never acknowledged and
+     * has been truncated.
      *
-     * @param nextIndex the entry that would have stood at {@code offset}
+     * @param nextIndex the index of the entry that would have been at {@code offset}
      */
     default void tornTail(String file, long offset, long nextIndex) {}
 }

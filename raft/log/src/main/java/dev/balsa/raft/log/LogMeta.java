@@ -6,17 +6,17 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * What a log must know besides its records. Immutable; the file is replaced as a whole (write aside, sync, rename,
- * sync the directory), so one state or the next is there, never a mix.
+ * The metadata of a log. Immutable. The file is replaced atomically (write a temporary file, sync, rename, sync the
+ * directory), so it holds either the old state or the new one.
  *
  * @param logId random, the same in every file of the log
- * @param epoch grows with each change here; a watermark of another epoch says nothing
- * @param firstIndex entries before it are dead, wherever they still stand
- * @param pending a cut that was decided and perhaps not finished; it is finished when the log is opened
- * @param pendingIndex with SUFFIX: the last index that stays; with ALL: not used
- * @param syncedIndex everything up to it was on the disk when this was written
- * @param journalled the log's end may stand in a {@link Journal} alone. That is version 2 of the file: programs that
- *     know no journals refuse it
+ * @param epoch increases with each metadata change; a watermark of another epoch is ignored
+ * @param firstIndex entries before it are dead, even if they are still in a file
+ * @param pending a truncation that was decided and may be unfinished; it is completed when the log is opened
+ * @param pendingIndex with SUFFIX, the last index that is kept; unused with ALL
+ * @param syncedIndex all entries up to it were on disk when this was written
+ * @param journalled whether the log's tail may exist only in a {@link Journal}. Such a file has version 2, which
+ *     releases without journals reject
  */
 record LogMeta(
         long logId,
@@ -51,18 +51,18 @@ record LogMeta(
         return new LogMeta(logId, epoch + 1, index, pending, pendingIndex, synced, journalled);
     }
 
-    /** The log is to end with {@code lastIndexKept}. */
+    /** Returns the metadata for a pending truncation after {@code lastIndexKept}. */
     LogMeta cuttingSuffix(long lastIndexKept, long synced) {
         long kept = Math.min(synced, lastIndexKept);
         return new LogMeta(logId, epoch + 1, firstIndex, Pending.SUFFIX, lastIndexKept, kept, journalled);
     }
 
-    /** The log is to be empty, its next entry {@code nextIndex}. */
+    /** Returns the metadata for a pending reset to an empty log whose next entry is {@code nextIndex}. */
     LogMeta cuttingAll(long nextIndex) {
         return new LogMeta(logId, epoch + 1, nextIndex, Pending.ALL, 0, nextIndex - 1, journalled);
     }
 
-    /** The pending cut is done and on the disk. */
+    /** Returns the metadata after the pending truncation is complete and durable. */
     LogMeta cut() {
         return new LogMeta(logId, epoch + 1, firstIndex, Pending.NONE, 0, syncedIndex, journalled);
     }
@@ -71,13 +71,13 @@ record LogMeta(
         return new LogMeta(logId, epoch + 1, firstIndex, pending, pendingIndex, synced, on);
     }
 
-    /** Writes the new state aside and makes it the log's. */
+    /** Writes the new state to the temporary file and renames it into place. */
     void write(LogFiles files) throws IOException {
         writeAside(files);
         takeOver(files);
     }
 
-    /** Puts the new state on the disk without touching the old one: a failure changes nothing. */
+    /** Writes and syncs the temporary file. The old state is untouched, so a failure changes nothing. */
     void writeAside(LogFiles files) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         buffer.putLong(0, MAGIC).putInt(8, journalled ? VERSION_JOURNALLED : VERSION);
@@ -91,15 +91,15 @@ record LogMeta(
         }
     }
 
-    /** What was written aside becomes the log's state. After a failure nobody knows which of the two it is. */
+    /** Renames the temporary file into place. After a failure, either state may be the current one. */
     static void takeOver(LogFiles files) throws IOException {
         files.rename(ASIDE, FILE);
         files.syncDirectory();
         try (LogFile next = files.open(ASIDE)) {
-            // Takes the block for the next change now: a full disk must not refuse the cut that would make room.
+            // Allocate the block for the next change: a full disk must not block the truncation that would free space.
             next.extend(BYTES);
         } catch (IOException e) {
-            // Then the next change asks for it again.
+            // The next change then allocates it.
         }
     }
 
@@ -115,11 +115,11 @@ record LogMeta(
                 || buffer.getInt(12) != checksum(buffer)
                 || pending < 0
                 || pending >= Pending.values().length) {
-            throw new LogDamagedException(path, 0, -1, "the log's metadata expected, magic or checksum is wrong");
+            throw new LogDamagedException(path, 0, -1, "invalid log metadata: wrong magic number or checksum");
         }
         int version = buffer.getInt(8);
         if (version != VERSION && version != VERSION_JOURNALLED) {
-            throw new IOException(path + " has format " + version + ", this program reads up to " + VERSION_JOURNALLED);
+            throw new IOException(path + " has format " + version + ", this release reads up to " + VERSION_JOURNALLED);
         }
         return new LogMeta(
                 buffer.getLong(16),

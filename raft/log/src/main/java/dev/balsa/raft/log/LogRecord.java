@@ -7,6 +7,6 @@ package dev.balsa.raft.log;
  * @param file path of the segment
  * @param offset of the record in the file, in bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+@SuppressWarnings("ArrayRecordComponent") // Passed on, never compared.
 public record LogRecord(
         long index, long term, RecordType type, byte[] payload, boolean hasMark, long mark, String file, long offset) {}

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a log: verifies every record, then finishes what a crash had interrupted. Nothing is changed before all has
- * been verified, so a damaged log stays as it was found. Each step may be interrupted and repeated. Used once, by the
- * opening thread.
+ * Opens a log: verifies every record, then completes any operation that a crash interrupted. Nothing is changed until
+ * everything is verified, so a corrupt log stays as it was found. Each step may be interrupted and repeated. Used once,
+ * by the opening thread.
  */
 final class LogRecovery {
     private static final int WINDOW_MAX_BYTES = 1 << 20;
@@ -29,7 +29,7 @@ final class LogRecovery {
         this.salts = salts;
     }
 
-    /** The parts of an open log. */
+    /** The components of an open log. */
     record Opened(LogMeta meta, List<Segment> segments, SegmentShelf shelf, Watermark watermark, BatchWriter writer) {}
 
     Opened open() throws IOException {
@@ -50,7 +50,7 @@ final class LogRecovery {
         }
     }
 
-    /** Reads all live segments; returns how far remains stand behind the end of the last one, -1 if there are none. */
+    /** Reads all live segments. Returns the end offset of leftover records after the last one's end, or -1 if none. */
     private long verify(LogDirectory directory, LogMeta meta) throws IOException {
         RecordWindow window = new RecordWindow(Math.min(WINDOW_MAX_BYTES, config.segmentBytes()));
         long tornEnd = -1;
@@ -93,8 +93,8 @@ final class LogRecovery {
     }
 
     private Opened repair(LogDirectory directory, LogMeta meta, long tornEnd) throws IOException {
-        // The names that were just read may not be on the disk: after a process was killed between a rename and its
-        // sync, the new name is seen now, and after a power failure it would be the old one again.
+        // The names that were just read may not be durable. If a process was killed between a rename and its sync, the
+        // new name is visible, but a power failure would restore the old one.
         files.syncDirectory();
         SegmentShelf shelf = new SegmentShelf(files, config, salts, directory.spares());
         for (long dead : directory.dead()) {
@@ -132,9 +132,9 @@ final class LogRecovery {
     }
 
     /**
-     * Writes the records from {@code index} on once more, as they are. Their fdatasync may have failed before the
-     * process ended: the system then holds their pages for clean, and the next fdatasync would say that they are on
-     * the disk although they never got there.
+     * Rewrites the records from {@code index} on, unchanged. Their fdatasync may have failed before the process ended.
+     * The kernel then considers their pages clean, and the next fdatasync would succeed although they never reached the
+     * disk.
      */
     private static void rewrite(Segment segment, long index, ByteBuffer scratch) throws IOException {
         long from = Math.max(index, segment.firstIndex());

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The payload of a {@link RecordType#CONFIGURATION} entry: four lines, each a word and addresses separated by commas,
- * so that people and tools read it without a library. Immutable. The old lists are empty unless the group is between
- * two memberships.
+ * The payload of a {@link RecordType#CONFIGURATION} entry: four lines, each with a keyword and comma-separated
+ * addresses, so that people and tools can read it without a library. Immutable. The old lists are empty unless the
+ * group is in a joint configuration.
  *
  * <pre>
  * peers 10.0.0.1:7000,10.0.0.2:7000
@@ -35,12 +35,12 @@ public record MembershipText(
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Throws {@link IllegalArgumentException} if the bytes are not such a text. */
+    /** Throws {@link IllegalArgumentException} if the bytes are not in this format. */
     public static MembershipText decode(byte[] payload) {
         String text = new String(payload, StandardCharsets.UTF_8);
         List<String> lines = text.lines().toList();
         if (lines.size() != WORDS.size()) {
-            throw new IllegalArgumentException("not a membership: " + text);
+            throw new IllegalArgumentException("invalid configuration entry: " + text);
         }
         return new MembershipText(list(lines, 0), list(lines, 1), list(lines, 2), list(lines, 3));
     }
@@ -49,7 +49,7 @@ public record MembershipText(
         String start = WORDS.get(i) + " ";
         String line = lines.get(i);
         if (!line.startsWith(start)) {
-            throw new IllegalArgumentException("a line that begins with " + start + "expected: " + line);
+            throw new IllegalArgumentException("expected a line that begins with '" + start + "': " + line);
         }
         String addresses = line.substring(start.length());
         return addresses.isEmpty() ? List.of() : List.of(addresses.split(",", -1));

@@ -2,7 +2,7 @@ package dev.balsa.raft.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an entry is for. The codes are on disk and never change. */
+/** The type of an entry. The codes are stored on disk and never change. */
 public enum RecordType {
     /** A leader's first entry; no payload. */
     NO_OP(1),
@@ -21,7 +21,7 @@ public enum RecordType {
         return code;
     }
 
-    /** Null if no type has this code. */
+    /** Returns the type with this code, or null if there is none. */
     static @Nullable RecordType ofCode(byte code) {
         return switch (code) {
             case 1 -> NO_OP;

@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at records of a segment through a bounded buffer and verifies their checksums. Owned by one thread.
+ * Reads the records of a segment through a bounded buffer and verifies their checksums. Owned by one thread.
  *
  * <p>{@link #probe} moves it to a record; the accessors then describe that record.
  */
@@ -35,7 +35,7 @@ final class RecordWindow {
         buffer = ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Goes to another file, or to the same after it has changed. {@code limit}: records end before that offset. */
+    /** Switches to another file, or to the same one after it has changed. Records end before the given limit. */
     void attach(LogFile segment, long segmentSalt, long segmentLimit) {
         file = segment;
         salt = segmentSalt;
@@ -49,22 +49,22 @@ final class RecordWindow {
         file = null;
     }
 
-    /** Whether an intact record of this segment's life stands at {@code offset}; if not, {@link #fault} says why. */
+    /** Returns whether an intact record of this segment's generation is at {@code offset}; see {@link #fault}. */
     boolean probe(long offset) throws IOException {
         at = offset;
         if (offset + RecordFormat.HEADER_BYTES > limit) {
-            return refuse("the segment ends");
+            return refuse("found the end of the segment");
         }
         int p = place(offset, RecordFormat.HEADER_BYTES);
         if (p < 0) {
-            return refuse("the file ends");
+            return refuse("found the end of the file");
         }
         if (buffer.getLong(p + RecordFormat.SALT) != salt) {
-            return refuse(zeros(p) ? "zeros stand there" : "no record of this segment stands there");
+            return refuse(zeros(p) ? "found zeros" : "found no record of this segment");
         }
         length = buffer.getInt(p + RecordFormat.LENGTH);
         if (length < 0 || length > RecordFormat.LENGTH_MAX || end() > limit) {
-            return refuse("its length says " + length);
+            return refuse("found the invalid length " + length);
         }
         index = buffer.getLong(p + RecordFormat.INDEX);
         term = buffer.getLong(p + RecordFormat.TERM);
@@ -75,11 +75,11 @@ final class RecordWindow {
         int written = buffer.getInt(p + RecordFormat.CRC);
         int computed = checksum();
         if (written != computed) {
-            return refuse("its checksum says " + Integer.toHexString(written) + ", its bytes give "
+            return refuse("found a checksum mismatch: stored " + Integer.toHexString(written) + ", computed "
                     + Integer.toHexString(computed));
         }
         if (known == null) {
-            return refuse("a type of a newer program");
+            return refuse("found a record type of a newer release");
         }
         type = known;
         return true;
@@ -116,8 +116,8 @@ final class RecordWindow {
     }
 
     /**
-     * Where {@code [offset, offset + count)} of the file stands in the buffer, read if needed; -1 if the file is
-     * shorter.
+     * Returns the buffer position of the file range {@code [offset, offset + count)}, reading it if needed; -1 if the
+     * file is shorter.
      */
     private int place(long offset, int count) throws IOException {
         if (offset < start || offset + count > start + filled) {
@@ -135,8 +135,8 @@ final class RecordWindow {
     }
 
     /**
-     * The next multiple of 8 from {@code offset} on where the header of a record of this life might begin, judged by
-     * the salt alone; -1 if there is none.
+     * Returns the next multiple of 8 from {@code offset} on at which a record of this generation might begin, based
+     * only on the salt; -1 if there is none.
      */
     long nextCandidate(long offset) throws IOException {
         for (long p = offset; p + RecordFormat.HEADER_BYTES <= limit; ) {
@@ -162,7 +162,7 @@ final class RecordWindow {
         return at;
     }
 
-    /** Where the next record begins. */
+    /** The offset of the next record. */
     long end() {
         return at + RecordFormat.bytes(length);
     }
@@ -175,7 +175,7 @@ final class RecordWindow {
         return index;
     }
 
-    /** All entries up to this one were on the disk when the record was written. */
+    /** All entries up to this index were on disk when the record was written. */
     long syncedBefore() {
         return index - 1 - unsynced;
     }
@@ -191,14 +191,14 @@ final class RecordWindow {
         if (length <= buffer.capacity()) {
             int p = place(from, length);
             if (p < 0) {
-                throw new LogDamagedException(path, at, index, "the file has become shorter");
+                throw new LogDamagedException(path, at, index, "the file was truncated while it was read");
             }
             buffer.get(p, payload);
         } else {
             ByteBuffer into = ByteBuffer.wrap(payload);
             Objects.requireNonNull(file).read(into, from);
             if (into.hasRemaining()) {
-                throw new LogDamagedException(path, at, index, "the file has become shorter");
+                throw new LogDamagedException(path, at, index, "the file was truncated while it was read");
             }
         }
         boolean hasMark = (flags & RecordFormat.FLAG_MARK) != 0;

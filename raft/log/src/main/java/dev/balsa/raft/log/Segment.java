@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One file of the log with the offsets of its records, 4 bytes an entry. The appending thread adds records and then
- * publishes them all at once; other threads see published ones only.
+ * One file of the log, with the offsets of its records (4 bytes per entry). The appending thread stages records and
+ * then publishes them together; other threads see only published records.
  */
 final class Segment implements Closeable {
     private static final int OFFSETS_INITIAL = 1024;
@@ -17,7 +17,7 @@ final class Segment implements Closeable {
     private final String path;
     private final long sizeBytes;
 
-    // Appending thread; readers take the array after they have read `count`.
+    // Written by the appending thread. Readers load the array after they have read `count`.
     private volatile int[] offsets = new int[OFFSETS_INITIAL];
     private volatile int count;
     private volatile int end = SegmentHeader.DATA_START;
@@ -52,7 +52,7 @@ final class Segment implements Closeable {
         return sizeBytes;
     }
 
-    /** Where the next record goes. */
+    /** The offset for the next record. */
     int end() {
         return end;
     }
@@ -65,7 +65,7 @@ final class Segment implements Closeable {
         return end + bytes <= sizeBytes;
     }
 
-    /** Bytes up to here have been written once, so that a write there changes no metadata of the file system. */
+    /** Bytes up to this offset have been written once, so a write there changes no file system metadata. */
     long preparedEnd() {
         return preparedEnd;
     }
@@ -74,7 +74,7 @@ final class Segment implements Closeable {
         preparedEnd = upTo;
     }
 
-    /** Notes the place of the next record; nobody sees it before {@link #publish}. */
+    /** Records the offset of the next record, which is invisible until {@link #publish}. */
     void stage(long offset) {
         if (staged == offsets.length) {
             offsets = Arrays.copyOf(offsets, staged * 2);
@@ -82,7 +82,7 @@ final class Segment implements Closeable {
         offsets[staged++] = (int) offset;
     }
 
-    /** Staged records become visible; the last one ends at {@code newEnd}. */
+    /** Makes the staged records visible; the last one ends at {@code newEnd}. */
     void publish(long newEnd) {
         end = (int) newEnd;
         count = staged;
@@ -92,19 +92,19 @@ final class Segment implements Closeable {
         staged = count;
     }
 
-    /** Entries after {@code lastIndexKept} go out of sight. No reader may be in the segment. */
+    /** Drops the entries after {@code lastIndexKept} from the index. No reader may be using the segment. */
     void forgetAfter(long lastIndexKept) {
         end = offsetOf(lastIndexKept + 1);
         staged = (int) (lastIndexKept + 1 - header.firstIndex());
         count = staged;
     }
 
-    /** Gives back the room that more records would have taken. */
+    /** Trims the offset array, because no more records will be added. */
     void seal() {
         offsets = Arrays.copyOf(offsets, count);
     }
 
-    /** Of a published record, or of the end for the index after the last one. */
+    /** Returns the offset of a published record, or the end offset for the index after the last one. */
     int offsetOf(long index) {
         int i = (int) (index - header.firstIndex());
         return i == count ? end : offsets[i];

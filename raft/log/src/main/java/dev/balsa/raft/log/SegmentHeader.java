@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The head of a segment file; records begin at {@link #DATA_START}, so that no write to records touches its page.
+ * The header of a segment file; records begin at {@link #DATA_START}, so that no write to records touches its page.
  * Immutable.
  *
  * <pre>
@@ -24,13 +24,13 @@ record SegmentHeader(long logId, long salt, long firstIndex) {
     private static final long MAGIC = 0x474f4c41534c4142L; // "BALSALOG" as bytes on disk
     private static final int VERSION = 1;
 
-    /** 20 digits, so that names sort as indexes do. */
+    /** Returns a name with 20 digits, so that names sort in index order. */
     static String fileName(long firstIndex) {
         String digits = Long.toString(firstIndex);
         return "0".repeat(20 - digits.length()) + digits + SUFFIX;
     }
 
-    /** The first index that a file's name says; -1 if it is not the name of a segment. */
+    /** Parses the first index from a file name; -1 if it is not the name of a segment. */
     static long firstIndexOf(String fileName) {
         if (fileName.length() != 20 + SUFFIX.length() || !fileName.endsWith(SUFFIX)) {
             return -1;
@@ -55,13 +55,13 @@ record SegmentHeader(long logId, long salt, long firstIndex) {
         ByteBuffer buffer = ByteBuffer.allocateDirect(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(buffer, 0);
         if (buffer.hasRemaining()) {
-            throw new LogDamagedException(path, 0, -1, "a segment header expected, the file ends");
+            throw new LogDamagedException(path, 0, -1, "expected a segment header, found the end of the file");
         }
         if (buffer.getLong(0) != MAGIC || buffer.getInt(12) != checksum(buffer)) {
-            throw new LogDamagedException(path, 0, -1, "a segment header expected, magic or checksum is wrong");
+            throw new LogDamagedException(path, 0, -1, "invalid segment header: wrong magic number or checksum");
         }
         if (buffer.getInt(8) != VERSION) {
-            throw new IOException(path + " has format " + buffer.getInt(8) + ", this program reads " + VERSION);
+            throw new IOException(path + " has format " + buffer.getInt(8) + ", this release reads " + VERSION);
         }
         SegmentHeader header = new SegmentHeader(buffer.getLong(16), buffer.getLong(24), buffer.getLong(32));
         if (header.logId != logId || header.firstIndex != firstIndex) {
@@ -69,7 +69,7 @@ record SegmentHeader(long logId, long salt, long firstIndex) {
                     path,
                     0,
                     -1,
-                    "segment " + firstIndex + " of log " + Long.toHexString(logId) + " expected, it is segment "
+                    "expected segment " + firstIndex + " of log " + Long.toHexString(logId) + ", found segment "
                             + header.firstIndex + " of log " + Long.toHexString(header.logId));
         }
         return header;

@@ -14,39 +14,40 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft log in segment files: append at the end, read anywhere, drop the beginning, drop the end.
+ * A Raft log in segment files: append at the end, read anywhere, truncate a prefix or a suffix.
  *
- * <p>A batch is one write and one fdatasync. The files are
+ * <p>A batch takes one write and one fdatasync. The files are
  *
  * <pre>
  * 00000000000000000001.log   a segment: 4 KiB with its header, then records ({@link RecordFormat}), then zeros
- *                            or what an earlier life of the file left
- * meta                       first index and a cut in progress, replaced as a whole ({@link LogMeta})
- * watermark                  how far the log was synced ({@link Watermark})
- * spare-7                    a dropped segment, to be used again
+ *                            or leftovers from an earlier generation of the file
+ * meta                       first index and any pending truncation, replaced atomically ({@link LogMeta})
+ * watermark                  the last synced index ({@link Watermark})
+ * spare-7                    a dropped segment, kept for reuse
  * lock                       held while the log is open
  * </pre>
  *
- * <p><b>What a crash leaves.</b> What {@link #append} has returned for is there, or opening fails with a {@link
- * LogDamagedException}. A batch under way may be there in part, from its beginning. In detail:
+ * <p><b>Crash recovery.</b> Every entry for which {@link #append} has returned is present, or opening fails with a
+ * {@link LogDamagedException}. A prefix of a batch in progress may be present. In detail:
  *
  * <ul>
- *   <li><i>Process killed.</i> The page cache has everything, and the watermark is exact. At or below it, what is not
- *       intact is damage. Above it, it is the batch under way, and is cut off.
- *   <li><i>Power failure.</i> The watermark may be old. Records testify for those before them ({@link RecordFormat}):
- *       a hole with a later batch behind it is damage. Only for the last batch does nothing testify; if a bit of it
- *       rots and the watermark is lost as well, it passes for torn. No log without a second device can tell these two
- *       apart.
- *   <li><i>Roll.</i> A sealed segment is on the disk before the next one is made, and a batch stands in one segment.
- *   <li><i>Cuts.</i> The decision is made durable in the metadata first, then the dead bytes are destroyed and that
- *       is made durable, then the decision is crossed out. When a crash comes in between, opening the log does the
- *       rest. So no dead record can follow new ones.
- *   <li><i>A failed batch</i> is zeroed before the next one is written. If even that fails, or an fdatasync fails
- *       (after which nobody knows what is on the disk), the log takes no more: {@link #append} throws until it is
- *       opened anew.
+ *   <li><i>Process killed.</i> The page cache has everything, and the watermark is exact. An invalid record at or below
+ *       the watermark is corruption. One above it belongs to the batch in progress and is truncated.
+ *   <li><i>Power failure.</i> The watermark may be stale. Records prove that earlier ones were synced
+ *       ({@link RecordFormat}), so a hole followed by a later batch is corruption. Only the last batch has no such
+ *       proof: if it suffers bit rot and the watermark is also lost, it is treated as a torn write. No log can
+ *       distinguish the two cases without a second device.
+ *   <li><i>Segment roll.</i> A sealed segment is synced before the next one is created, and a batch never spans
+ *       segments.
+ *   <li><i>Truncation.</i> The intent is first made durable in the metadata. The dead bytes are then durably erased,
+ *       and finally the intent is cleared. After a crash in between, opening the log completes the truncation, so no
+ *       dead record can follow new ones.
+ *   <li><i>A failed batch</i> is zeroed before the next one is written. If that also fails, or an fdatasync fails
+ *       (which leaves the disk's content unknown), the log accepts no more writes: {@link #append} throws until it is
+ *       reopened.
  * </ul>
  *
- * <p>Thread-safe: changes are serialised by a lock; reads run beside appends and wait only for cuts.
+ * <p>Thread-safe: a lock serializes changes; reads run concurrently with appends and wait only for truncations.
  */
 public final class SegmentLog implements Closeable {
     private static final int READ_WINDOW_BYTES = 64 << 10;
@@ -58,10 +59,10 @@ public final class SegmentLog implements Closeable {
     private final Watermark watermark;
     private final BatchWriter writer;
 
-    /** One change at a time. Taken before {@link #content}. */
+    /** Serializes changes. Acquired before {@link #content}. */
     private final ReentrantLock changing = new ReentrantLock();
 
-    /** Readers share it; a cut takes it alone, so that no file goes away under a reader. */
+    /** Shared by readers; a truncation holds it exclusively, so that no file is removed during a read. */
     private final ReentrantReadWriteLock content = new ReentrantReadWriteLock();
 
     private volatile Segment[] segments;
@@ -72,7 +73,7 @@ public final class SegmentLog implements Closeable {
     private volatile @Nullable IOException broken;
     private volatile boolean sync;
     private volatile boolean closed;
-    /** The end of the log may still be in the journal alone, so closing must not mark the log as complete. */
+    /** The log's tail may still exist only in the journal, so closing must not mark the log as complete. */
     private volatile boolean awaitsJournal;
     private volatile LongConsumer onSync = nanos -> {};
 
@@ -91,9 +92,9 @@ public final class SegmentLog implements Closeable {
     }
 
     /**
-     * Opens the log in a directory, or founds one there. Verifies every record.
+     * Opens the log in a directory, or creates one there. Verifies every record.
      *
-     * @throws LogDamagedException if something that was synced is not intact; the files are as they were
+     * @throws LogDamagedException if synced data is corrupt; the files are unchanged
      * @throws IOException if the log is open elsewhere, or the disk fails
      */
     public static SegmentLog open(Path directory, SegmentLogConfig config, LogListener listener) throws IOException {
@@ -111,27 +112,27 @@ public final class SegmentLog implements Closeable {
         return new SegmentLog(files, config, new LogRecovery(files, config, listener, salts).open());
     }
 
-    /** Of the first live entry, or of the next entry if there is none. */
+    /** The index of the first live entry, or of the next entry if the log is empty. */
     public long firstIndex() {
         return firstIndex;
     }
 
-    /** Where the next entry goes: one more than the last. */
+    /** The index of the next entry: the last index plus one. */
     public long nextIndex() {
         return nextIndex;
     }
 
-    /** Random, the same as long as the log lives. */
+    /** A random id that is constant for the lifetime of the log. */
     long id() {
         return meta.logId();
     }
 
-    /** Grows with each cut: an index stands for one entry as long as it stays. */
+    /** Increases with each truncation. Within one epoch, an index identifies one entry. */
     long epoch() {
         return meta.epoch();
     }
 
-    /** Whether a crash may have left the end of this log in a {@link Journal} alone. */
+    /** Returns whether a crash may have left this log's tail only in a {@link Journal}. */
     public boolean isJournalled() {
         return meta.journalled();
     }
@@ -140,7 +141,7 @@ public final class SegmentLog implements Closeable {
         awaitsJournal = false;
     }
 
-    /** Comes before its entries count as written because they stand in a journal. Ends when the log is closed. */
+    /** Marks the log as journalled until it is closed. Must precede relying on a journal for its durability. */
     void beginJournal() throws IOException {
         changing.lock();
         try {
@@ -158,23 +159,23 @@ public final class SegmentLog implements Closeable {
         return nextIndex == firstIndex;
     }
 
-    /** Everything up to this index is on the disk. */
+    /** All entries up to this index are on disk. */
     public long syncedIndex() {
         return syncedIndex;
     }
 
-    /** Bytes written to the segment files that hold live entries; the files are longer, reserved ahead. */
+    /** The bytes written to the segment files that hold live entries. The files are longer, being preallocated. */
     public long writtenBytes() {
         return Arrays.stream(segments).mapToLong(Segment::end).sum();
     }
 
     /**
-     * Appends entries with the indexes from {@link #nextIndex} on; a log that never had an entry may begin with any
-     * index. With {@code sync} they are on the disk on return.
+     * Appends entries with indexes from {@link #nextIndex} on; a log that never had an entry may begin with any index.
+     * With {@code sync}, they are on disk when the method returns.
      *
-     * @throws LogFullException if there is no space; the log is as before, the batch may be tried again
-     * @throws IOException if the disk fails; the log is as before or takes no more, see {@link #broken}
-     * @throws IllegalArgumentException if the indexes do not follow
+     * @throws LogFullException if there is no space; the log is unchanged, and the batch may be retried
+     * @throws IOException if the disk fails; the log is unchanged or accepts no more writes, see {@link #broken}
+     * @throws IllegalArgumentException if the indexes are not consecutive
      */
     public void append(EntryBatch batch) throws IOException {
         changing.lock();
@@ -202,12 +203,12 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    /** Whether {@link #append} syncs from now on; the first that does brings all before it to the disk, too. */
+    /** Sets whether {@link #append} syncs. The first append that syncs also covers all earlier entries. */
     public void sync(boolean eachBatch) {
         sync = eachBatch;
     }
 
-    /** @param listener hears how many nanoseconds each sync took, on the thread that asked for it */
+    /** @param listener receives the duration of each sync in nanoseconds, on the thread that requested it */
     public void onSync(LongConsumer listener) {
         onSync = listener;
     }
@@ -234,13 +235,13 @@ public final class SegmentLog implements Closeable {
             next = shelf.create(meta.logId(), nextIndex, bytes);
         } catch (IOException e) {
             if (LogFullException.isFull(e)) {
-                throw new LogFullException("No space for a segment in " + files.path(""), e);
+                throw new LogFullException("no free space for a segment in " + files.path(""), e);
             }
             throw breaking(e);
         }
         int kept = current.length;
         if (active != null && active.firstIndex() == nextIndex) {
-            // An empty segment that is too small: the new one has its name and has just taken its place.
+            // The active segment was empty and too small; the new one has the same name and has replaced it.
             kept--;
             closeReplaced(active);
         } else if (active != null) {
@@ -271,10 +272,10 @@ public final class SegmentLog implements Closeable {
                 e.addSuppressed(second);
                 throw breaking(e);
             }
-            throw LogFullException.isFull(e) ? new LogFullException("No space in " + segment.path(), e) : e;
+            throw LogFullException.isFull(e) ? new LogFullException("no free space in " + segment.path(), e) : e;
         } catch (RuntimeException e) {
             segment.unstage();
-            throw breaking(new IOException("A batch could not be encoded", e));
+            throw breaking(new IOException("cannot encode a batch", e));
         }
     }
 
@@ -311,8 +312,8 @@ public final class SegmentLog implements Closeable {
     }
 
     /**
-     * Brings everything that was appended to the disk; with {@code sync}, and after a close without an exception, there
-     * is nothing to do. Appends run on meanwhile.
+     * Syncs all appended entries to disk. Does nothing with {@code sync} set, or after a successful close. Appends
+     * continue meanwhile.
      */
     public void sync() throws IOException {
         Segment active;
@@ -349,15 +350,15 @@ public final class SegmentLog implements Closeable {
     }
 
     /**
-     * The entry with that index, null if the log does not have it.
+     * Returns the entry with that index, or null if the log does not have it.
      *
-     * @throws LogDamagedException if its bytes are not what was written
+     * @throws LogDamagedException if its bytes are corrupt
      */
     public @Nullable LogRecord read(long index) throws IOException {
         content.readLock().lock();
         try {
             if (closed) {
-                throw new IOException("The log in " + files.path("") + " is closed");
+                throw new IOException("the log in " + files.path("") + " is closed");
             }
             if (index < firstIndex || index >= nextIndex) {
                 return null;
@@ -384,9 +385,9 @@ public final class SegmentLog implements Closeable {
         try {
             boolean intact = window.probe(offset);
             if (!intact || window.index() != index) {
-                String found = intact ? "the record of entry " + window.index() + " stands there" : window.fault();
+                String found = intact ? "found entry " + window.index() : window.fault();
                 throw new LogDamagedException(
-                        segment.path(), offset, index, "a record that was synced is expected, " + found);
+                        segment.path(), offset, index, "expected a synced record, " + found);
             }
             return window.record(segment.path());
         } finally {
@@ -394,7 +395,10 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    /** Entries before {@code index} are dead. Beyond the end, this is {@link #reset}; before the beginning, nothing. */
+    /**
+     * Discards the entries before {@code index}. Beyond the end, this is a {@link #reset}; before the first entry, it
+     * does nothing.
+     */
     public void truncatePrefix(long index) throws IOException {
         changing.lock();
         try {
@@ -425,9 +429,9 @@ public final class SegmentLog implements Closeable {
     }
 
     /**
-     * Entries after {@code lastIndexKept} are dead.
+     * Discards the entries after {@code lastIndexKept}.
      *
-     * @throws IllegalArgumentException if that is before the beginning
+     * @throws IllegalArgumentException if that index is before the beginning of the log
      */
     public void truncateSuffix(long lastIndexKept) throws IOException {
         changing.lock();
@@ -438,7 +442,7 @@ public final class SegmentLog implements Closeable {
             }
             if (lastIndexKept < firstIndex - 1) {
                 throw new IllegalArgumentException(
-                        "cannot end with entry " + lastIndexKept + ", the log begins with " + firstIndex);
+                        "cannot truncate after entry " + lastIndexKept + ", the log begins with " + firstIndex);
             }
             syncAllSegments();
             change(meta.cuttingSuffix(lastIndexKept, syncedIndex), () -> cutSuffix(lastIndexKept));
@@ -466,10 +470,10 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    /** All entries are dead; the next one is {@code index}. */
+    /** Discards all entries; the next one has index {@code index}. */
     public void reset(long index) throws IOException {
         if (index < 1) {
-            throw new IllegalArgumentException("entry " + index);
+            throw new IllegalArgumentException("invalid index " + index);
         }
         changing.lock();
         try {
@@ -493,12 +497,12 @@ public final class SegmentLog implements Closeable {
         void run() throws IOException;
     }
 
-    /** Decides, does and crosses out. Fails without harm as long as the decision does not stand. */
+    /** Persists the intent, performs the step, and clears the intent. A failure before the rename is harmless. */
     private void change(LogMeta decision, FileStep step) throws IOException {
         try {
             decision.writeAside(files);
         } catch (IOException e) {
-            throw LogFullException.isFull(e) ? new LogFullException("No space in " + files.path(""), e) : e;
+            throw LogFullException.isFull(e) ? new LogFullException("no free space in " + files.path(""), e) : e;
         }
         try {
             LogMeta.takeOver(files);
@@ -536,7 +540,7 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    /** Why the log takes no more changes until it is opened anew; null as long as it does. */
+    /** The failure that makes the log reject changes until it is reopened; null if it is usable. */
     public @Nullable IOException broken() {
         return broken;
     }
@@ -551,14 +555,14 @@ public final class SegmentLog implements Closeable {
     private void requireUsable() throws IOException {
         @Nullable IOException cause = broken;
         if (cause != null) {
-            throw new IOException("The log in " + files.path("") + " has failed and must be opened anew", cause);
+            throw new IOException("the log in " + files.path("") + " has failed and must be reopened", cause);
         }
         if (closed) {
-            throw new IOException("The log in " + files.path("") + " is closed");
+            throw new IOException("the log in " + files.path("") + " is closed");
         }
     }
 
-    /** Syncs and gives the directory free. May be called again. */
+    /** Syncs the log and unlocks its directory. Idempotent. */
     @Override
     public void close() throws IOException {
         changing.lock();

@@ -7,7 +7,8 @@ package dev.balsa.raft.log;
  * @param writeBufferBytes direct memory that a batch is encoded into; a larger batch takes several writes
  * @param spareSegmentsMax dropped segments that are kept for reuse instead of deleted
  * @param sync fdatasync before {@link SegmentLog#append} returns
- * @param syncIntervalMillis with {@code sync} false: how often the owner is to call {@link SegmentLog#sync}
+ * @param syncIntervalMillis with {@code sync} false: the interval at which the owner should call
+ *     {@link SegmentLog#sync}
  */
 public record SegmentLogConfig(
         int segmentBytes, int writeBufferBytes, int spareSegmentsMax, boolean sync, int syncIntervalMillis) {

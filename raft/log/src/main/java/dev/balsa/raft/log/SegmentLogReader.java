@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log of a stopped node from its first live entry to its end and changes nothing. Owned by one thread.
+ * Reads the log of a stopped node from its first live entry to its end, without changing anything. Owned by one thread.
  *
- * <p>Every record is verified. What opening the log would cut off (a torn tail, a cut in progress) is left
- * out, what it would take from the journal is there.
+ * <p>Every record is verified. The reader sees what opening the log would yield: it omits a torn tail and the entries
+ * of a pending truncation, and includes the entries from the journal.
  */
 public final class SegmentLogReader implements Closeable {
     private static final int WINDOW_BYTES = 256 << 10;
@@ -45,12 +45,12 @@ public final class SegmentLogReader implements Closeable {
 
     private static SegmentLogReader openJournal(Path journal) throws IOException {
         if (!Files.exists(journal.resolve(LogMeta.FILE))) {
-            throw new IOException("the end of the log may stand in the directory " + journal + ", which is missing");
+            throw new IOException("the tail of the log may be in the directory " + journal + ", which is missing");
         }
         return open(journal);
     }
 
-    /** Reads the whole log, with its end in the journal. Does nothing if the directory has no segment log. */
+    /** Reads the whole log, including its tail in the journal. Does nothing if the directory has no segment log. */
     public static void verify(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
@@ -67,7 +67,7 @@ public final class SegmentLogReader implements Closeable {
         }
     }
 
-    /** @param journal opens that of this log */
+    /** @param journal opens the journal of this log */
     static SegmentLogReader open(LogFiles files, JournalTail.Opener journal) throws IOException {
         LogDirectory directory = LogDirectory.read(files);
         @Nullable LogMeta meta = directory.meta();
@@ -77,7 +77,7 @@ public final class SegmentLogReader implements Closeable {
         return new SegmentLogReader(files, directory, new JournalTail(meta, journal));
     }
 
-    /** Of the first live entry; that entry is not there if the log is empty. */
+    /** The index of the first live entry, which does not exist if the log is empty. */
     public long firstIndex() {
         @Nullable LogMeta meta = directory.meta();
         return meta == null ? 1 : meta.firstIndex();

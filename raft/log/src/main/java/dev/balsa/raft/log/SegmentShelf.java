@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Makes segment files and takes back those that are not needed. Owned by the thread that holds the log's append lock.
+ * Creates and recycles segment files. Owned by the thread that holds the log's append lock.
  *
- * <p>A file comes into the directory under its final name only when its header is on the disk. A dropped file is
- * renamed and later used again: its blocks are allocated, so that an fdatasync has no metadata to write (measured 20%
- * faster than on a sparse file).
+ * <p>A file gets its final name only after its header is on disk. A dropped file is renamed and later reused: its
+ * blocks are already allocated, so an fdatasync has no metadata to write (measured as 20% faster than on a sparse
+ * file).
  */
 final class SegmentShelf {
     private static final String ASIDE = "next.tmp";
@@ -53,7 +53,7 @@ final class SegmentShelf {
         }
     }
 
-    /** A segment with room for {@code bytes} of records, in the directory for good. */
+    /** Durably creates a segment with space for {@code bytes} of records. */
     Segment create(long logId, long firstIndex, long bytes) throws IOException {
         long size = Math.max(config.segmentBytes(), SegmentHeader.DATA_START + bytes);
         boolean reused = size == config.segmentBytes() && !spares.isEmpty();
@@ -75,8 +75,8 @@ final class SegmentShelf {
     }
 
     /**
-     * Takes a file of the live log away. Durable after the caller has synced the directory; {@link #create} may be
-     * called only then.
+     * Removes a file from the live log. This is durable once the caller has synced the directory, and {@link #create}
+     * may be called only after that.
      */
     void retire(long firstIndex) throws IOException {
         String name = SegmentHeader.fileName(firstIndex);

@@ -3,24 +3,24 @@ package dev.balsa.raft.log;
 import java.io.IOException;
 
 /**
- * Goes through one segment record by record and judges where its records end. Changes nothing. Owned by one thread.
+ * Iterates over the records of one segment and determines where they end. Changes nothing. Owned by one thread.
  *
- * <p>Where an intact record of the expected index does not stand, the rules are, in this order:
+ * <p>If no intact record with the expected index is found, these rules apply in order:
  *
  * <ol>
- *   <li>the next segment, or the watermark, says that the entry was synced: damage;
- *   <li>an intact record further on testifies that the entry was synced before it was written: damage;
- *   <li>else the log ends here. If something of this segment's life stands further on, it is the remains of one
- *       unfinished write: a torn tail.
+ *   <li>the next segment or the watermark shows that the entry was synced: corruption;
+ *   <li>a later intact record proves that the entry was synced before that record was written: corruption;
+ *   <li>otherwise the log ends here. Any later data of this segment's generation is the remainder of one unfinished
+ *       write: a torn tail.
  * </ol>
  */
 final class SegmentWalk {
     /**
-     * What is known from outside the segment.
+     * The facts known from outside the segment.
      *
-     * @param lastIndex records after it are not looked at: the next segment begins, or a cut was decided
-     * @param sealed the next segment begins after {@code lastIndex}: everything up to it must be there
-     * @param syncedIndex everything up to it must be there
+     * @param lastIndex records after it are ignored, because the next segment begins or a truncation is pending
+     * @param sealed whether the next segment begins after {@code lastIndex}, so all entries up to it must be present
+     * @param syncedIndex all entries up to it must be present
      */
     record Bounds(long lastIndex, boolean sealed, long syncedIndex) {}
 
@@ -40,7 +40,7 @@ final class SegmentWalk {
         window.attach(file, header.salt(), file.size());
     }
 
-    /** For a cut that was decided: also finds what stands after the last record that stays. */
+    /** For a pending truncation: finds the leftover records after the last one that is kept. */
     void findRemains() throws IOException {
         long candidate = window.nextCandidate(next);
         while (candidate >= 0) {
@@ -59,7 +59,7 @@ final class SegmentWalk {
             return false;
         }
         if (window.index() != expected) {
-            throw damage("the record of entry " + window.index() + " stands there");
+            throw damage("found entry " + window.index() + " instead");
         }
         expected++;
         next = window.end();
@@ -69,13 +69,14 @@ final class SegmentWalk {
     private void judgeEnd() throws IOException {
         String fault = window.fault();
         if (bounds.sealed || expected <= bounds.syncedIndex) {
-            throw damage("a record that was synced is expected, " + fault);
+            throw damage("expected a synced record, " + fault);
         }
         long candidate = window.nextCandidate(next);
         while (candidate >= 0) {
             if (window.probe(candidate) && window.syncedBefore() >= expected) {
-                throw damage("a record that was synced before entry " + window.index() + " at offset " + candidate
-                        + " was written is expected, " + fault);
+                throw damage(
+                        "expected a record that was synced before entry " + window.index() + " at offset " + candidate
+                        + " was written, " + fault);
             }
             tornEnd = candidate + RecordFormat.HEADER_BYTES;
             candidate = window.nextCandidate(candidate + RecordFormat.ALIGNMENT_BYTES);
@@ -86,12 +87,12 @@ final class SegmentWalk {
         return new LogDamagedException(path, next, expected, what);
     }
 
-    /** Where the current record begins. */
+    /** The offset of the current record. */
     long offset() {
         return window.offset();
     }
 
-    /** Of the current record. */
+    /** The index of the current record. */
     long index() {
         return expected - 1;
     }
@@ -104,17 +105,17 @@ final class SegmentWalk {
         return window.record(path);
     }
 
-    /** After the end: the index of the next entry to append. */
+    /** After the walk: the index of the next entry to append. */
     long nextIndex() {
         return expected;
     }
 
-    /** After the end: where that entry goes. */
+    /** After the walk: the offset for that entry. */
     long end() {
         return next;
     }
 
-    /** After the end: up to where headers of dead records may stand after {@link #end}; -1 if there are none. */
+    /** After the walk: the end offset of any dead record headers beyond {@link #end}; -1 if there are none. */
     long tornEnd() {
         return tornEnd;
     }

@@ -8,13 +8,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the log was synced, written after each fdatasync and itself never synced. Owned by the appending thread.
+ * The last synced index of the log, written after each fdatasync and never synced itself. Owned by the appending
+ * thread.
  *
- * <p>After the process was killed the page cache still has it, so it is exact: a record at or below it that is not
- * intact is damage. After a power failure it may be older than the truth, never newer: some damage at the very end
- * then passes for a torn write, but nothing that is there is given up. Two slots are written in turn, each with a
- * checksum, so that a kill in the middle of one leaves the other: that is the mark of the fdatasync before, and the
- * last one had not been reported to anybody.
+ * <p>If the process is killed, the page cache still has the watermark, so it is exact: an invalid record at or below it
+ * is corruption. After a power failure it may be too low, but never too high. Corruption at the very end may then be
+ * treated as a torn write, but no intact entry is discarded. Two checksummed slots are written alternately, so a kill
+ * during one write leaves the other intact. That slot marks the previous fdatasync, and the last one had not been
+ * acknowledged yet.
  *
  * <pre>
  * slot at 0 and at 512: 0 long log id   8 long epoch   16 long number   24 long synced index   32 int CRC32C of [0, 32)
@@ -39,7 +40,7 @@ final class Watermark implements Closeable {
         this.number = number;
     }
 
-    /** Opens the file for writing; takes space for it, so that a full disk cannot refuse a mark later. */
+    /** Opens the file for writing and allocates its space, so that a full disk cannot fail a later update. */
     static Watermark open(LogFiles files, long logId) throws IOException {
         LogFile file = files.open(FILE);
         try {
@@ -66,7 +67,7 @@ final class Watermark implements Closeable {
         file.write(buffer, (number & 1) * SLOT_DISTANCE_BYTES);
     }
 
-    /** The synced index of that epoch, or {@code otherwise} if the file says nothing about it. */
+    /** Returns the synced index of that epoch, or {@code otherwise} if the file has none for it. */
     static long read(LogFiles files, LogMeta meta, long otherwise) throws IOException {
         if (!files.exists(FILE)) {
             return otherwise;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns records into JRaft's entries and memberships into text and back. Functions. */
+/** Converts records to JRaft's entries, and memberships to and from text. Stateless. */
 final class LogEntries {
     private LogEntries() {}
 
@@ -32,7 +32,7 @@ final class LogEntries {
         return entry;
     }
 
-    /** As JRaft's configuration table wants it. */
+    /** Converts a record to an entry of JRaft's configuration table. */
     static ConfigurationEntry configuration(LogRecord record) {
         LogEntry entry = entry(record);
         ConfigurationEntry configuration = new ConfigurationEntry();
@@ -60,7 +60,7 @@ final class LogEntries {
         };
     }
 
-    /** JRaft says null for a list that is not there, and looks at the old peers only. */
+    /** JRaft represents an absent list as null, and checks only the old peers. */
     private static void setMembers(LogEntry entry, MembershipText members) {
         if (!members.peers().isEmpty()) {
             entry.setPeers(peers(members.peers()));

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft's entries as the log wants to see them; one object for all batches. Owned by the appending thread. */
+/** Presents JRaft's entries as the log's batch type; reused for all batches. Owned by the appending thread. */
 final class LogEntryBatch implements EntryBatch {
     private List<LogEntry> entries = List.of();
 
@@ -16,7 +16,7 @@ final class LogEntryBatch implements EntryBatch {
         entries = batch;
     }
 
-    /** Lets the entries go, so that they are not kept alive until the next batch. */
+    /** Releases the entries, so that they are not retained until the next batch. */
     void clear() {
         entries = List.of();
     }
@@ -62,7 +62,7 @@ final class LogEntryBatch implements EntryBatch {
         return entries.get(i).hasChecksum();
     }
 
-    /** JRaft's checksum of the entry travels with it to followers, so it must come back from the log. */
+    /** JRaft sends its checksum to followers with the entry, so the log must store it. */
     @Override
     public long mark(int i) {
         return entries.get(i).getChecksum();

@@ -22,23 +22,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's log on a {@link SegmentLog}. Made by a JRaftServiceFactory; JRaft calls {@link #init} and {@link #shutdown}.
+ * JRaft's log storage on a {@link SegmentLog}. Created by a JRaftServiceFactory; JRaft calls {@link #init} and
+ * {@link #shutdown}.
  *
- * <p>What it does otherwise than the stock storage on RocksDB:
+ * <p>Differences from the stock RocksDB storage:
  *
  * <ul>
- *   <li>Entries must follow each other. The stock storage takes any index and writes over entries that stand there;
- *       here that is refused, and JRaft stops the node: it happens only when an invariant of Raft is broken.
+ *   <li>Entries must be contiguous. The stock storage accepts any index and overwrites existing entries. This one
+ *       refuses, and JRaft stops the node, because that happens only when a Raft invariant is violated.
  *   <li>After {@link #reset} the log is empty. The stock storage leaves an entry of term 0 at the next index.
- *   <li>An entry that cannot be read throws {@link LogEntryCorruptedException} instead of being "not there": JRaft
- *       reads "not there" as term 0 and would cut a damaged log as if it were in conflict with the leader's.
+ *   <li>An unreadable entry throws {@link LogEntryCorruptedException} instead of appearing absent. JRaft treats an
+ *       absent entry as term 0 and would truncate a corrupt log as if it conflicted with the leader's.
  * </ul>
  *
- * <p>Threads: appends and cuts come from JRaft's log thread, reads from any.
+ * <p>Threads: appends and truncations come from JRaft's log thread, reads from any thread.
  */
 public final class SegmentLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLogStorage.class);
-    /** A longer entry is not kept in memory for its term's sake. */
+    /** The largest entry that is cached for term lookups. */
     private static final int NEWEST_MAX_BYTES = 1 << 20;
 
     private final Path directory;
@@ -54,22 +55,22 @@ public final class SegmentLogStorage implements LogStorage {
     private volatile @Nullable ConfigurationManager configurations;
     private volatile @Nullable SyncTimer timer;
     /**
-     * JRaft forgets an entry when it is applied, and asks for its term again when the next one is sent (for each
-     * follower) and when it is received: without this, each time a read of the whole entry from its file.
+     * Caches the last entry. JRaft evicts an entry once it is applied, but needs its term again when the next entry is
+     * sent (for each follower) or received. Each lookup would otherwise read the whole entry from its file.
      */
     private volatile @Nullable LogEntry newest;
 
-    /** @param directory of this group's log alone */
+    /** @param directory used only for this group's log */
     public SegmentLogStorage(Path directory, SegmentLogConfig config) {
         this(directory, config, config::sync, null, nanos -> {}, e -> {});
     }
 
     /**
-     * @param sync whether a batch is to be synced, asked for each, instead of what {@code config} says
-     * @param journal holds the end of this log and of others; null = there is none
-     * @param synced hears how many nanoseconds each sync took
-     * @param unreadable hears of an entry that is there and cannot be read, on the thread that asked for it: what JRaft
-     *     makes of the exception depends on who asked, and often it is nothing
+     * @param sync whether to sync a batch; evaluated for each batch, and overrides {@code config}
+     * @param journal holds the tail of this log and of others; null if there is none
+     * @param synced receives the duration of each sync in nanoseconds
+     * @param unreadable called on the reading thread when an existing entry cannot be read, because JRaft's handling of
+     *     the exception depends on the caller, and it often ignores it
      */
     public SegmentLogStorage(
             Path directory, SegmentLogConfig config, BooleanSupplier sync, @Nullable Journal journal,
@@ -82,7 +83,7 @@ public final class SegmentLogStorage implements LogStorage {
         this.unreadable = unreadable;
     }
 
-    /** False if the log cannot be opened; {@link #failure} says why. */
+    /** Returns false if the log cannot be opened; see {@link #failure}. */
     @Override
     public boolean init(LogStorageOptions options) {
         if (log != null) {
@@ -114,7 +115,7 @@ public final class SegmentLogStorage implements LogStorage {
             if (shared != null) {
                 part = shared.join(name, opened, listener);
             } else if (opened.isJournalled()) {
-                throw new IOException("the end of the log may stand in a journal, which is missing");
+                throw new IOException("the journal is missing, and it may hold the tail of the log");
             }
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -138,11 +139,12 @@ public final class SegmentLogStorage implements LogStorage {
 
         @Override
         public void tornTail(String file, long offset, long nextIndex) {
-            LOG.warn("{}: cut at offset {}: the node stopped while it wrote entry {}", file, offset, nextIndex);
+            LOG.warn("{}: truncated a torn write at offset {}: the node stopped while writing entry {}", file, offset,
+                    nextIndex);
         }
     }
 
-    /** Syncs, closes and gives the directory free; {@link #init} may follow. */
+    /** Syncs and closes the log and unlocks its directory; {@link #init} may follow. */
     @Override
     public void shutdown() {
         @Nullable SyncTimer running = timer;
@@ -167,7 +169,7 @@ public final class SegmentLogStorage implements LogStorage {
         return configurations;
     }
 
-    /** Why the log could last not be opened, changed or read; null if nothing failed since it was opened. */
+    /** The last failure to open, modify or read the log; null if there was none since it was opened. */
     public @Nullable Throwable failure() {
         return failure;
     }
@@ -177,17 +179,17 @@ public final class SegmentLogStorage implements LogStorage {
         return open().firstIndex();
     }
 
-    /** As {@link SegmentLog#syncedIndex}. */
+    /** See {@link SegmentLog#syncedIndex}. */
     long syncedIndex() {
         return open().syncedIndex();
     }
 
-    /** As {@link SegmentLog#writtenBytes}. */
+    /** See {@link SegmentLog#writtenBytes}. */
     public long writtenBytes() {
         return open().writtenBytes();
     }
 
-    /** 0 if the log is empty, wherever it would go on: JRaft takes any other number for an entry that has a term. */
+    /** Returns 0 if the log is empty, whatever its next index: JRaft assumes that any other index has a term. */
     @Override
     public long getLastLogIndex() {
         SegmentLog current = open();
@@ -227,7 +229,7 @@ public final class SegmentLogStorage implements LogStorage {
         return appendEntries(List.of(entry)) == 1;
     }
 
-    /** All entries or none. */
+    /** Appends all entries or none. */
     @Override
     public int appendEntries(@Nullable List<LogEntry> entries) {
         if (entries == null || entries.isEmpty()) {
@@ -254,8 +256,8 @@ public final class SegmentLogStorage implements LogStorage {
     }
 
     /**
-     * Adds entries to the journal's next write, before they are appended here. False if they cannot be, or need not:
-     * they are synced as ever then.
+     * Adds entries to the journal's next write, before they are appended here. Returns false if that is impossible or
+     * unnecessary; the entries are then synced in the usual way.
      */
     public boolean addToJournal(List<LogEntry> entries) {
         Journal.Part shared = part;
@@ -272,7 +274,7 @@ public final class SegmentLogStorage implements LogStorage {
         }
     }
 
-    /** The journal was synced for this log and others; it took so long. */
+    /** Reports the duration of a journal sync that covered this log and others. */
     public void synced(long nanos) {
         synced.accept(nanos);
     }
@@ -280,7 +282,7 @@ public final class SegmentLogStorage implements LogStorage {
     private boolean syncsEach(SegmentLog current) {
         boolean each = sync.getAsBoolean();
         if (!each && timer == null) {
-            // Stays when batches are synced again: there is nothing for it to do then.
+            // The timer keeps running, idle, if per-batch syncing is enabled again.
             timer = SyncTimer.start(current, config.syncIntervalMillis());
         }
         return each;
@@ -318,7 +320,7 @@ public final class SegmentLogStorage implements LogStorage {
             cut.run();
             return true;
         } catch (IOException | RuntimeException e) {
-            failed("cut", e);
+            failed("truncated", e);
             return false;
         }
     }
@@ -326,7 +328,7 @@ public final class SegmentLogStorage implements LogStorage {
     private SegmentLog open() {
         @Nullable SegmentLog current = log;
         if (current == null) {
-            throw new IllegalStateException("The log in " + directory + " is not open");
+            throw new IllegalStateException("the log in " + directory + " is not open");
         }
         return current;
     }
@@ -334,10 +336,10 @@ public final class SegmentLogStorage implements LogStorage {
     private void failed(String what, Exception e) {
         failure = e;
         if (e instanceof IOException) {
-            // It says what the disk did; where in the program tells nobody more.
-            LOG.error("The log in {} could not be {}: {}", directory, what, e.toString());
+            // The message describes the disk error; a stack trace would add nothing.
+            LOG.error("the log in {} could not be {}: {}", directory, what, e.toString());
         } else {
-            LOG.error("The log in {} could not be {}", directory, what, e);
+            LOG.error("the log in {} could not be {}", directory, what, e);
         }
     }
 }

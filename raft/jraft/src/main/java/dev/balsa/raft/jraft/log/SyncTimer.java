@@ -7,9 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Syncs a log in an interval, for groups that do not sync each batch. One daemon thread, only while such a group runs.
- */
+/** Syncs a log periodically, for groups that do not sync each batch. Uses one daemon thread while the group runs. */
 final class SyncTimer {
     private static final Logger LOG = LoggerFactory.getLogger(SyncTimer.class);
 
@@ -32,8 +30,8 @@ final class SyncTimer {
                 log.sync();
             }
         } catch (IOException e) {
-            // The log takes no more after this: the next append tells JRaft.
-            LOG.error("A log could not be synced", e);
+            // The log accepts no more writes after this; the next append reports the error to JRaft.
+            LOG.error("periodic sync of a Raft log failed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -8,9 +8,10 @@ import dev.balsa.raft.StateMachine;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Says whether the thread that has learned of committed entries may hand them to the state machine itself. It may hold
- * a replicator's lock, so it must neither wait nor ask for the node's lock: a few entries with data, for which there is
- * room. All else is left to JRaft's thread: elections, snapshots, changes of members, a replay. Immutable.
+ * Decides whether the thread that learns of a commit may pass the entries to the state machine itself. That thread may
+ * hold a replicator's lock, so it must neither block nor take the node's lock. It therefore handles only a few data
+ * entries for which the state machine has capacity. JRaft's thread handles everything else: elections, snapshots,
+ * membership changes and replay. Immutable.
  */
 final class CommittedHere implements RingGuard.Allowed {
     private static final int ENTRIES_MAX = 64;

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Appends an entry to a leader's log on the thread that proposes it. {@link NodeImpl#apply} leaves that to a thread of
- * the node, and a thread that is woken costs more than the append. Functions.
+ * Appends an entry to the leader's log on the proposing thread. {@link NodeImpl#apply} delegates this to one of the
+ * node's threads, and waking a thread costs more than the append. Stateless.
  */
 public final class DirectAppend {
     private static final String TASK = "com.alipay.sofa.jraft.core.NodeImpl$LogEntryAndClosure";
@@ -40,9 +40,9 @@ public final class DirectAppend {
     private DirectAppend() {}
 
     /**
-     * As {@link NodeImpl#apply}; {@code done} is run if the entry is not appended, or not committed.
+     * Like {@link NodeImpl#apply}; {@code done} is run if the entry is not appended or not committed.
      *
-     * @param term the entry is refused in any other
+     * @param term the expected term; the entry is refused in any other
      */
     public static void append(NodeImpl node, ByteBuffer data, Closure done, long term) {
         var entry = new LogEntry();

@@ -19,17 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the logs of all groups of a process. JRaft has a thread for each, and each waits for an fdatasync of its own.
- * This one takes what waits in all logs and syncs it at once, by a {@link Journal}.
+ * Writes the logs of all groups of a process (group commit). JRaft has a thread per log, and each waits for its own
+ * fdatasync. This thread takes the pending entries of all logs and syncs them together through a {@link Journal}.
  *
- * <p>Only short entries, which are most: long ones, cuts and all else are left to JRaft's threads. So is everything
- * while this thread waits for the disk ({@link Member#tick}), and as long as there is one group only.
+ * <p>It handles only short entries, which are the majority. JRaft's threads handle long entries, truncations and all
+ * other events. They handle everything while this thread is stalled on the disk ({@link Member#tick}), and while there
+ * is only one group.
  *
  * <p>Thread-safe.
  */
 public final class LogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
-    /** Above it, a second write costs more than an fdatasync. */
+    /** Above this size, writing the entries twice costs more than an fdatasync. */
     private static final int BYTES_MAX = 64 << 10;
 
     private final Journal journal;
@@ -41,10 +42,10 @@ public final class LogThread implements AutoCloseable {
     private volatile boolean signalled;
     private volatile boolean parked;
     private volatile boolean closed;
-    /** Odd while logs are written. */
+    /** Odd while logs are being written. */
     private volatile long steps;
 
-    /** @param workers run what may take long */
+    /** @param workers run long tasks */
     public LogThread(String name, Journal journal, Executor workers) {
         this.journal = journal;
         this.workers = workers;
@@ -63,7 +64,7 @@ public final class LogThread implements AutoCloseable {
         private int count;
         private long stepsBefore;
 
-        /** @param lost hears of an exception that cost entries */
+        /** @param lost called with an exception that caused entries to be lost */
         Member(RingGuard ring, SegmentLogStorage log, Function<Object, @Nullable Object> closureOf,
                 Consumer<Throwable> lost) {
             this.ring = ring;
@@ -79,7 +80,7 @@ public final class LogThread implements AutoCloseable {
             members.add(this);
         }
 
-        /** Something was put into the ring. Returns whether this thread sees to it. */
+        /** Called after an event was published to the ring. Returns whether the shared thread will handle it. */
         boolean isSeenTo() {
             if (!joined || held || members.size() < 2) {
                 return false;
@@ -92,7 +93,7 @@ public final class LogThread implements AutoCloseable {
             Objects.requireNonNull(signal).wake();
         }
 
-        /** Begins a turn if there are short entries to write; leaves all else to JRaft's thread. */
+        /** Takes the ring's lock if there are short entries to write; leaves other events to JRaft's thread. */
         private boolean begin() {
             if (!ring.tryTurn()) {
                 leaveToJRaft();
@@ -144,7 +145,7 @@ public final class LogThread implements AutoCloseable {
             }
         }
 
-        /** Called each second. If this thread has not come back from the disk since, JRaft's does the work. */
+        /** Called once a second. If the shared thread is still in the same write, JRaft's thread takes over. */
         void tick() {
             long now = steps;
             held = (now & 1) == 1 && now == stepsBefore;
@@ -154,7 +155,7 @@ public final class LogThread implements AutoCloseable {
             }
         }
 
-        /** JRaft's thread does all from now on. */
+        /** Leaves all further events to JRaft's thread. */
         void leave() {
             joined = false;
             members.remove(this);
@@ -184,7 +185,7 @@ public final class LogThread implements AutoCloseable {
                 }
             }
         } catch (RuntimeException | Error e) {
-            // It may have forgotten what it had in hand.
+            // The entries that were being processed may be lost.
             members.forEach(member -> member.lost.accept(e));
             throw e;
         }
@@ -199,7 +200,7 @@ public final class LogThread implements AutoCloseable {
         if (ready.size() > 1) {
             writeJournal();
         }
-        // The answers of all groups to one leader leave as one message.
+        // The responses of all groups to one leader are sent together.
         try (Wakeups _ = Wakeups.hold()) {
             ready.forEach(Member::append);
         }
@@ -231,8 +232,8 @@ public final class LogThread implements AutoCloseable {
             journal.write();
             ready.getFirst().log.synced(System.nanoTime() - began);
         } catch (IOException e) {
-            // Each log is synced for itself then, and says if it cannot be.
-            LOG.warn("The journal could not be written: {}", e.toString());
+            // Each log is then synced individually and reports its own failure.
+            LOG.warn("cannot write the journal, syncing each log separately: {}", e.toString());
         }
     }
 
@@ -240,11 +241,12 @@ public final class LogThread implements AutoCloseable {
         try {
             journal.checkpoint(due);
         } catch (IOException e) {
-            LOG.warn("The journal keeps what it has, because a log could not be synced: {}", e.toString());
+            LOG.warn("journal checkpoint failed because a log could not be synced; the journal keeps its entries: {}",
+                    e.toString());
         }
     }
 
-    /** Comes after the groups were closed. */
+    /** Must be called after the groups are closed. */
     @Override
     public void close() {
         closed = true;
@@ -255,7 +257,7 @@ public final class LogThread implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("The journal keeps what it has: {}", e.toString());
+            LOG.warn("cannot close the journal cleanly; it keeps its entries: {}", e.toString());
         }
     }
 }

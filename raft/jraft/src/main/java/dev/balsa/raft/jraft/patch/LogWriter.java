@@ -7,12 +7,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who writes the log of a replica that is alone. A disk that takes less time than it costs to wake another
- * thread, and to be woken by it, is written by the thread that proposes; clients' next commands gather meanwhile. A
- * slower one is written by JRaft's, so that reads do not wait for it. In a group of several members it always is: a
- * leader whose disk hangs still serves, because the others have written.
+ * Decides which thread writes the log of a sole voter. If the disk is faster than waking another thread and being woken
+ * by it, the proposing thread writes, and the clients' next commands accumulate meanwhile. With a slower disk JRaft's
+ * thread writes, so that reads do not wait for the disk. In a group of several members the proposing thread never
+ * writes, so that a leader whose disk hangs can still serve on the followers' writes.
  *
- * <p>Owned by the thread that proposes; {@link #isHere} by all.
+ * <p>Owned by the proposing thread; {@link #isHere} may be called from any thread.
  */
 final class LogWriter {
     private static final long SHORT_NANOS = 300_000;
@@ -23,7 +23,7 @@ final class LogWriter {
     private @Nullable RingSignal signal;
     private volatile @Nullable Thread here;
 
-    /** @param lost hears of an exception that cost entries */
+    /** @param lost called with an exception that caused entries to be lost */
     LogWriter(RingGuard ring, Function<Object, @Nullable Object> closureOf, Consumer<Throwable> lost) {
         this.ring = ring;
         this.closureOf = closureOf;
@@ -34,7 +34,7 @@ final class LogWriter {
         signal = wakes;
     }
 
-    /** Whether the current thread is going to write what it has just put into the ring. */
+    /** Returns whether the current thread will itself write the entries that it has just published to the ring. */
     boolean isHere() {
         return Thread.currentThread() == here;
     }

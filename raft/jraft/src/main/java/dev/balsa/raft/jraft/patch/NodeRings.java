@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one JRaft node, each with a {@link RingGuard}. JRaft has no place for one, so it is put where JRaft
- * keeps its own handler. One thread goes: it looked seven times a second whether reads may be answered, which the
- * host's clock does for all groups.
+ * The threads of one JRaft node, each with a {@link RingGuard}. JRaft has no hook for a guard, so it replaces JRaft's
+ * own handler by reflection. One JRaft thread is stopped: it polls seven times a second for reads that can be answered,
+ * which the host's clock does for all groups.
  *
  * <p>Immutable.
  */
@@ -46,10 +46,9 @@ public final class NodeRings {
     }
 
     /**
-     * @param logThread writes the logs of several groups; null = JRaft's thread does
-     * @param lost is called after an exception that cost entries, commits or reads. Not of those of the log's thread:
-     * JRaft
-     *     reports them itself
+     * @param logThread writes the logs of several groups; null to use JRaft's thread
+     * @param lost called after an exception that caused entries, commits or reads to be lost, except on the log's
+     *     thread, whose exceptions JRaft reports itself
      */
     public static NodeRings guard(NodeImpl node, StateMachine machine, @Nullable LogThread logThread,
             Consumer<Throwable> lost) {
@@ -86,7 +85,7 @@ public final class NodeRings {
         try {
             return commits.help(here);
         } catch (IllegalStateException e) {
-            // It has been told, and the replica fails. Whoever commits is not to blame.
+            // The exception was already reported and fails the replica; it must not reach the committing thread.
             return true;
         }
     }
@@ -96,32 +95,30 @@ public final class NodeRings {
         writer.write(append);
     }
 
-    /** Comes before the node is shut down. */
+    /** Must be called before the node is shut down. */
     public void close() {
         if (shared != null) {
             shared.leave();
         }
     }
 
-    /** Answers reads that waited for what a snapshot has brought: JRaft does so only when entries are applied. */
+    /** Completes reads whose index was reached through a snapshot; JRaft does so only when entries are applied. */
     public void answerReads() {
         reads.onApplied(applied.getLastAppliedIndex());
     }
 
-    /**
-     * What has been standing still for more than {@code looksMax} looks; null = nothing. For the host's watch alone.
-     */
+    /** Describes a thread stalled for more than {@code looksMax} checks, or null. Only for the host's stall watch. */
     public @Nullable String stuck(int looksMax) {
         if (shared != null) {
             shared.tick();
         }
-        // Both are asked each time: they count.
+        // Both are called every time, because each call advances a counter.
         boolean logStuck = log.stuck() > looksMax;
         boolean entriesStuck = entries.stuck() > looksMax;
         if (logStuck) {
-            return "the thread that writes the log does not come back from the disk";
+            return "the log writer thread has been blocked on disk I/O";
         }
-        return entriesStuck ? "the thread that takes new entries does not go on" : null;
+        return entriesStuck ? "the proposal thread has been stalled" : null;
     }
 
     @SuppressWarnings("unchecked")

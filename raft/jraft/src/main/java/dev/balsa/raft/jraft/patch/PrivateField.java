@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Every private field of JRaft 1.4.1 and Disruptor 3.3.7 that Balsa accesses, grouped by the reason. */
 enum PrivateField {
-    // The parts of a node, and their queues.
+    // The components of a node, and their queues.
     LOG_MANAGER("jraft.core.NodeImpl", "logManager"),
     FSM_CALLER("jraft.core.NodeImpl", "fsmCaller"),
     READ_SERVICE("jraft.core.NodeImpl", "readOnlyService"),
@@ -83,6 +83,6 @@ enum PrivateField {
     }
 
     static IllegalStateException unsupported(ReflectiveOperationException cause) {
-        return new IllegalStateException("this JRaft is not the one that Balsa knows", cause);
+        return new IllegalStateException("unsupported version of JRaft or Disruptor", cause);
     }
 }

@@ -12,16 +12,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between one of JRaft's threads and the code that handles its events.
+ * Wraps the event handler of one of JRaft's Disruptor threads.
  *
- * <p>What that code throws JRaft only logs: the event is lost, and with it whoever waits for its end. So this one ends
- * the waiting, and tells. After a failed append that is what happens to each vote: it asks the log's thread for the last
- * entry on the disk, JRaft has forgotten which one that is, and the thread that votes would wait for ever.
+ * <p>If the handler throws, JRaft only logs the exception: the event is lost, and any thread waiting for it hangs. This
+ * guard completes the waiter with an error and reports the exception. That happens on every vote after a failed append:
+ * the vote asks the log's thread for the last entry on disk, which JRaft no longer knows, and the voting thread would
+ * wait forever.
  *
- * <p>Another thread may handle the events ({@link #help}): then JRaft's need not be woken for them, and passes over them
- * when it comes.
+ * <p>Another thread may handle the events ({@link #help}). JRaft's thread then need not be woken, and skips those
+ * events when it next runs.
  *
- * <p>Thread-safe: one thread at a time has its turn.
+ * <p>Thread-safe: a lock (the turn) lets one thread at a time handle events.
  */
 final class RingGuard implements EventHandler<Object> {
     private static final long UNKNOWN = -1;
@@ -33,20 +34,20 @@ final class RingGuard implements EventHandler<Object> {
     private final Consumer<Throwable> thrown;
     private final LongSupplier nanos;
     private final ReentrantLock turn = new ReentrantLock();
-    /** The last event that has been handled; unknown until JRaft's thread has come by, which may still be at one. */
+    /** The last handled event. Unknown until JRaft's thread first enters the guard, as it may be handling one. */
     private long handled = UNKNOWN;
 
     private volatile long averageNanos;
     private long steps;
-    /** Odd while an event is handled. */
+    /** Odd while an event is being handled. */
     private volatile long progress;
 
     private long progressBefore;
     private int looks;
 
     /**
-     * @param closureOf who waits for an event, null if nobody does
-     * @param thrown hears of what was thrown
+     * @param closureOf returns the closure that waits for an event, or null
+     * @param thrown called with each exception of the handler
      */
     RingGuard(RingBuffer<?> ring, EventHandler<Object> handler, Function<Object, @Nullable Object> closureOf,
             Consumer<Throwable> thrown) {
@@ -76,16 +77,16 @@ final class RingGuard implements EventHandler<Object> {
         }
     }
 
-    /** What a thread may handle that is not JRaft's. */
+    /** Selects the events that a thread other than JRaft's may handle. */
     @FunctionalInterface
     interface Allowed {
         boolean test(Object event);
     }
 
     /**
-     * Handles what is in the ring on the caller's thread; false if something is left there for JRaft's.
+     * Handles the ring's events on the caller's thread. Returns false if any are left for JRaft's thread.
      *
-     * @throws IllegalStateException for what the handling threw
+     * @throws IllegalStateException wrapping an exception of the handler
      */
     boolean help(Allowed allowed) {
         if (!turn.tryLock()) {
@@ -113,8 +114,8 @@ final class RingGuard implements EventHandler<Object> {
     }
 
     /**
-     * Begins the caller's turn, which {@link #endTurn} ends. False if another thread is at it, or JRaft's has not come
-     * by yet.
+     * Begins the caller's turn, which {@link #endTurn} ends. Returns false if another thread has the turn, or JRaft's
+     * thread has not entered the guard yet.
      */
     boolean tryTurn() {
         if (!turn.tryLock()) {
@@ -128,13 +129,13 @@ final class RingGuard implements EventHandler<Object> {
         return true;
     }
 
-    /** The {@code i}-th event that waits, from 0 on; null if there are fewer. In the caller's turn. */
+    /** The {@code i}-th pending event, counting from 0; null if there are fewer. Requires the turn. */
     @Nullable Object waiting(int i) {
         long sequence = handled + 1 + i;
         return isPublished(sequence) ? ring.get(sequence) : null;
     }
 
-    /** Handles the next events as one batch. Once in the caller's turn. */
+    /** Handles the next events as one batch. May be called once per turn. */
     void handleNext(int count) throws Exception {
         progress = ++steps;
         for (int i = 1; i <= count; i++) {
@@ -150,13 +151,13 @@ final class RingGuard implements EventHandler<Object> {
         turn.unlock();
     }
 
-    @SuppressWarnings("deprecation") // Disruptor has no other way to ask without waiting.
+    @SuppressWarnings("deprecation") // Disruptor has no other non-blocking check.
     private boolean isPublished(long sequence) {
         return ring.isPublished(sequence);
     }
 
     private void handle(Object event, long sequence, boolean endOfBatch) throws Exception {
-        // Before: the handler empties the event first.
+        // Read it first, because the handler clears the event.
         Object waiting = closureOf.apply(event);
         progress = ++steps;
         long began = nanos.getAsLong();
@@ -177,12 +178,12 @@ final class RingGuard implements EventHandler<Object> {
         }
     }
 
-    /** How long the last events took, those that end a batch. */
+    /** The moving average of the handling time of events that end a batch. */
     long averageNanos() {
         return averageNanos;
     }
 
-    /** For how many looks in a row, this one included, the thread has been with the same event. */
+    /** Returns the number of consecutive checks, including this one, that found the same event being handled. */
     int stuck() {
         long now = progress;
         looks = (now & 1) == 1 && now == progressBefore ? looks + 1 : 0;

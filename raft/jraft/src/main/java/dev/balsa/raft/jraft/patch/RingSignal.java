@@ -9,8 +9,8 @@ import com.lmax.disruptor.WaitStrategy;
 import java.util.function.BooleanSupplier;
 
 /**
- * Wakes JRaft's thread for what was put into its ring, unless the thread that put it there sees to it. JRaft's is woken
- * all the same when the ring is half full: room comes back only when it has passed. Thread-safe.
+ * Wakes JRaft's thread for a published event, unless the publishing thread takes care of it. JRaft's thread is always
+ * woken when the ring is half full, because slots are freed only when it has passed them. Thread-safe.
  */
 final class RingSignal implements WaitStrategy {
     private final RingBuffer<?> ring;
@@ -18,8 +18,8 @@ final class RingSignal implements WaitStrategy {
     private final BooleanSupplier seenTo;
 
     /**
-     * @param thread how JRaft's thread waits and is woken
-     * @param seenTo asked after each event, on the thread that published it: whether JRaft's need not come
+     * @param thread the wait strategy of JRaft's thread
+     * @param seenTo called on the publishing thread after each event; true if JRaft's thread need not be woken
      */
     RingSignal(RingBuffer<?> ring, WaitStrategy thread, BooleanSupplier seenTo) {
         this.ring = ring;
@@ -34,7 +34,7 @@ final class RingSignal implements WaitStrategy {
         }
     }
 
-    /** Wakes JRaft's thread: what {@code seenTo} had taken upon itself is left to it after all. */
+    /** Wakes JRaft's thread for events that {@code seenTo} claimed but that were not handled. */
     void wake() {
         thread.signalAllWhenBlocking();
     }

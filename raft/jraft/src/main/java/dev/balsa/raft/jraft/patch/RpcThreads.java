@@ -3,14 +3,14 @@ package dev.balsa.raft.jraft.patch;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**
- * The threads on which JRaft sends heartbeats and runs closures of its transport. Its own pool hands each task to
- * another thread, so the heartbeats of many groups, which leave together, woke as many threads each time. Virtual
- * threads do it on the few that there are, and one that waits for a lock keeps no other from its work. Functions.
+ * The threads on which JRaft sends heartbeats and runs the closures of its transport. JRaft's own pool hands each task
+ * to a different thread, so the aligned heartbeats of many groups would wake as many threads each time. Virtual threads
+ * share a few carrier threads, and one that waits for a lock does not block the others. Stateless.
  */
 public final class RpcThreads {
     private RpcThreads() {}
 
-    /** For the whole process. What JRaft's pool is given goes on to virtual threads, because it is closed. */
+    /** Applies to the whole process. JRaft's pool is shut down, and the tasks it rejects run on virtual threads. */
     public static void useVirtualOnes() {
         try {
             var pool = (ThreadPoolExecutor) PrivateField.RPC_EXECUTOR.of(null);

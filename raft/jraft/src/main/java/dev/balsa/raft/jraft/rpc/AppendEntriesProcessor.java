@@ -8,13 +8,13 @@ import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.google.protobuf.Message;
 
 /**
- * A leader's entries and heartbeats, handled on the loop that read them. Stateless.
+ * Handles a leader's entries and heartbeats on the event loop that read them. Stateless.
  *
- * <p>JRaft's own processor has a thread for each pair of peers, to take requests in order, and a queue for each, to
- * send replies in order. Here the connection's loop takes them in order. Replies need no order: the leader's
- * Replicator numbers its requests and holds back replies that come early. And the queue does harm: it survives a
- * connection, so that the reply to a request of the last one, coming late from the log, takes a number of the new
- * one, whose own reply then waits until there are maxReplicatorInflightMsgs more behind it.
+ * <p>JRaft's own processor has, for each pair of peers, a thread that keeps requests in order and a queue that keeps
+ * replies in order. Here the connection's loop orders the requests. Replies need no order, because the leader's
+ * Replicator numbers its requests and holds back early replies. The queue is also harmful, because it outlives a
+ * connection: a late reply from the log to a request of the previous connection takes a sequence number of the new one,
+ * whose own reply then waits until maxReplicatorInflightMsgs more are queued behind it.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     AppendEntriesProcessor() {

@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Has a member that is still applying its log let the others try first in an election: as a leader it would serve
- * nobody until it is done. It votes all the same, and after a while it stands, for it may be the only one that can win.
- * Thread-safe by its lock.
+ * Delays the candidacy of a member that is still applying its log, because as leader it could serve no client until it
+ * has finished. The member still votes, and it campaigns after a delay, since it may be the only one that can win the
+ * election. Thread-safe by its lock.
  */
 final class Candidacy {
-    /** Of a node that always stands. */
+    /** The policy of a node that always campaigns. */
     static final Candidacy EAGER = new Candidacy(() -> false, 0);
 
     private static final int TIMEOUTS_WAITED = 3;
@@ -25,13 +25,13 @@ final class Candidacy {
         this.waitNanos = TIMEOUTS_WAITED * TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
     }
 
-    /** Whether it may ask for a vote now. */
+    /** Returns whether the member may request votes. */
     synchronized boolean mayCampaign(long nowNanos) {
         if (!behind.getAsBoolean()) {
             return true;
         }
         if (!waited || nowNanos - lastNanos > 2 * waitNanos) {
-            // There has been a leader since it asked last.
+            // There has been a leader since the last attempt.
             firstNanos = nowNanos;
         }
         waited = true;

@@ -9,10 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One connection that this process has made: handshake, replies, and a watch for silence. Owned by the channel's
- * loop.
- */
+/** An outgoing connection: handshake, replies and idle detection. Owned by the channel's loop. */
 final class ClientConnection extends FrameDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final int CHECKS_PER_SILENCE = 4;
@@ -43,7 +40,7 @@ final class ClientConnection extends FrameDecoder {
 
     private void giveUp(ChannelHandlerContext ctx) {
         if (!up) {
-            fail(ctx, new IOException("no handshake within connectTimeoutMillis"));
+            fail(ctx, new IOException("handshake timeout (connectTimeoutMillis)"));
         }
     }
 
@@ -67,7 +64,8 @@ final class ClientConnection extends FrameDecoder {
         } else if (kind == Frames.WELCOME && challenged) {
             handshake.onWelcome(in, bodyBytes);
             if (!handshake.isNamed(peer.endpoint().toString())) {
-                fail(ctx, new IOException("another member is there: the name still points to a host that it has left"));
+                fail(ctx, new IOException(
+                        "a different member responded: the host name still resolves to the member's previous address"));
                 return;
             }
             up = true;
@@ -84,14 +82,14 @@ final class ClientConnection extends FrameDecoder {
         var _ = ctx.executor().schedule(() -> checkSilence(ctx), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Counts intervals, not time: a process that was itself suspended gives its peers a chance to be heard first. */
+    /** Counts intervals rather than time, so that a process resuming from a pause first reads its peers' data. */
     private void checkSilence(ChannelHandlerContext ctx) {
         if (!ctx.channel().isActive()) {
             return;
         }
         silentChecks = receivedSinceLastCall() ? 0 : silentChecks + 1;
         if (silentChecks > CHECKS_PER_SILENCE) {
-            fail(ctx, new IOException("nothing heard for silenceMaxMillis"));
+            fail(ctx, new IOException("idle timeout: no data received for silenceMaxMillis"));
             return;
         }
         if (silentChecks > 0 && ctx.channel().isWritable()) {
@@ -120,7 +118,7 @@ final class ClientConnection extends FrameDecoder {
         Throwable root = rootOf(thrown);
         if (root instanceof CorruptedFrameException) {
             LOG.warn(
-                    "raft peer {} broke the protocol, connection closed: {}",
+                    "protocol error from raft peer {}, connection closed: {}",
                     ctx.channel().remoteAddress(),
                     root.getMessage());
         } else if (!(root instanceof IOException)) {

@@ -12,7 +12,7 @@ import java.net.UnknownHostException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Makes outgoing connections. Thread-safe: immutable. */
+/** Opens outgoing connections. Immutable and thread-safe. */
 final class Connector {
     private final RaftRpc rpc;
     private final @Nullable RaftTls tls;
@@ -22,20 +22,23 @@ final class Connector {
         this.tls = rpc.config().tls();
     }
 
-    /** Starts an attempt; the peer hears {@code onUp} or {@code onDown} on its loop. Names are looked up elsewhere. */
+    /**
+     * Starts an attempt, which calls the peer's {@code onUp} or {@code onDown} on its loop. Host names are resolved on
+     * another thread.
+     */
     void connect(RpcPeer peer) {
         Endpoint endpoint = peer.endpoint();
         if (NetUtil.isValidIpV4Address(endpoint.getIp()) || NetUtil.isValidIpV6Address(endpoint.getIp())) {
             connect(peer, new InetSocketAddress(endpoint.getIp(), endpoint.getPort()));
             return;
         }
-        // Looking up a name may block for seconds: neither on a loop, nor where votes wait behind it.
+        // A DNS lookup may block for seconds, so it must run neither on a loop nor on the lane that handles votes.
         Thread.ofPlatform().daemon().name("raft-lookup").start(() -> {
             InetSocketAddress resolved = new InetSocketAddress(endpoint.getIp(), endpoint.getPort());
             try {
                 peer.loop().execute(() -> connect(peer, resolved));
             } catch (RejectedExecutionException closed) {
-                // The process ends.
+                // The process is shutting down.
             }
         });
     }
@@ -43,7 +46,7 @@ final class Connector {
     private void connect(RpcPeer peer, InetSocketAddress address) {
         if (address.isUnresolved()) {
             peer.onDown(null, new UnknownHostException(
-                    "no host has the name " + address.getHostString() + " yet, it is tried again"));
+                    "cannot resolve host " + address.getHostString() + ", will retry"));
             return;
         }
         RpcConfig config = rpc.config();

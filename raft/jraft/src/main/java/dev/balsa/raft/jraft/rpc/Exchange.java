@@ -7,10 +7,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A request being handled, and the frame of its reply. Thread-safe: the first reply counts, from whatever thread it
- * comes.
- */
+/** A request being handled, and the frame of its reply. Thread-safe: the first reply wins, from any thread. */
 final class Exchange extends Outgoing implements RpcContext {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final AtomicIntegerFieldUpdater<Exchange> ANSWERED =
@@ -18,7 +15,7 @@ final class Exchange extends Outgoing implements RpcContext {
 
     private final ServerConnection connection;
 
-    @SuppressWarnings("UnusedVariable") // through ANSWERED
+    @SuppressWarnings("UnusedVariable") // Accessed through ANSWERED.
     private volatile int answered;
 
     Exchange(ServerConnection connection, long requestId) {
@@ -30,7 +27,7 @@ final class Exchange extends Outgoing implements RpcContext {
     public void sendResponse(Object response) {
         MessageType type = MessageType.of(response);
         if (type == null) {
-            fail("a reply of class " + response.getClass().getName() + " has no number");
+            fail("a reply of class " + response.getClass().getName() + " has no message type code");
         } else if (first()) {
             carry(Frames.REPLY, type, (Message) response);
             if (frameBytes() - Frames.LENGTH_BYTES > connection.frameMaxBytes()) {
@@ -38,11 +35,11 @@ final class Exchange extends Outgoing implements RpcContext {
             }
             connection.reply(this);
         } else {
-            LOG.warn("second reply to a request of {} dropped", getRemoteAddress());
+            LOG.warn("dropped a duplicate reply to a request from {}", getRemoteAddress());
         }
     }
 
-    /** Answers a question for confirmation. */
+    /** Replies to a ReadIndex confirmation request. */
     void confirm(boolean yes) {
         if (first()) {
             carryNothing(Frames.CONFIRMED, yes ? 1 : 0);
@@ -50,7 +47,7 @@ final class Exchange extends Outgoing implements RpcContext {
         }
     }
 
-    /** Answers with an error, unless there was an answer. */
+    /** Replies with an error, unless a reply was already sent. */
     void fail(String text) {
         if (first()) {
             carryError(text);

@@ -8,19 +8,17 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Cuts what arrives into frames and hands each on at once, as a view of the buffer it arrived in. Owned by the
+ * Splits the incoming bytes into frames and dispatches each immediately, as a view of the receive buffer. Owned by the
  * channel's loop.
  *
- * <p>Frames are not turned into messages of the pipeline: a frame's body must not be used after {@link #onFrame}
- * returns, and is not copied before it is parsed.
+ * <p>Frames do not become pipeline messages. A frame's body is not copied before it is parsed, and must not be used
+ * after {@link #onFrame} returns.
  */
 abstract class FrameDecoder extends ByteToMessageDecoder {
-    /**
-     * A long frame's buffer grows ahead of what has arrived by no more than this: a length alone reserves no memory.
-     */
+    /** Limits how far a long frame's buffer grows ahead of the data, so that a length alone cannot reserve memory. */
     private static final int RESERVE_MAX_BYTES = 1 << 20;
 
-    /** How a record of TLS begins: its type, and 3 for the version. */
+    /** The first two bytes of a TLS record: its type, and 3 for the major version. */
     private static final int TLS_HANDSHAKE = 0x1603;
     private static final int TLS_ALERT = 0x1503;
 
@@ -29,26 +27,26 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
     private boolean heard;
 
     /**
-     * One whole frame.
+     * Handles one complete frame.
      *
-     * @param in positioned at the body; may be read or not, the next frame is found by its length
-     * @throws CorruptedFrameException if the frame makes no sense; the connection is closed then
+     * @param in positioned at the body; it need not be consumed, because the next frame is found by length
+     * @throws CorruptedFrameException if the frame is invalid, which closes the connection
      */
     abstract void onFrame(byte kind, long callId, int type, ByteBuf in, int bodyBytes);
 
-    /** Admits frames up to this size from now on. */
+    /** Sets the maximum size of subsequent frames. */
     final void admit(int newFrameMaxBytes) {
         frameMaxBytes = newFrameMaxBytes;
     }
 
-    /** Whether anything has arrived since the last call. */
+    /** Returns whether any data has arrived since the last call. */
     final boolean receivedSinceLastCall() {
         boolean result = heard;
         heard = false;
         return result;
     }
 
-    /** What went wrong, without the decoder's wrapping. */
+    /** Returns the cause of a failure, without the decoder's wrapper. */
     static Throwable rootOf(Throwable thrown) {
         Throwable cause = thrown.getCause();
         return cause == null || thrown instanceof CorruptedFrameException ? thrown : cause;
@@ -57,7 +55,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         heard = true;
-        // The entries of all groups that have come together share an fdatasync.
+        // Entries of different groups that arrive together share one fdatasync.
         try (Wakeups _ = Wakeups.hold()) {
             super.channelRead(ctx, msg);
         }
@@ -72,10 +70,10 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
         if (length < Frames.HEAD_BYTES || length > frameMaxBytes) {
             in.skipBytes(in.readableBytes());
             if (length >>> 16 == TLS_HANDSHAKE || length >>> 16 == TLS_ALERT) {
-                throw new CorruptedFrameException("the other side speaks TLS and this one does not");
+                throw new CorruptedFrameException("the peer uses TLS, but this node does not");
             }
             throw new CorruptedFrameException(
-                    "frame of " + length + " bytes, admitted are " + Frames.HEAD_BYTES + " to " + frameMaxBytes);
+                    "frame of " + length + " bytes, allowed range is " + Frames.HEAD_BYTES + " to " + frameMaxBytes);
         }
         int missing = Frames.LENGTH_BYTES + length - in.readableBytes();
         if (missing > 0) {
@@ -103,7 +101,7 @@ abstract class FrameDecoder extends ByteToMessageDecoder {
         boolean checked = start + Frames.OVERHEAD_BYTES + bodyBytes < end;
         if (bodyBytes < 0 || checked && Frames.checksum(crc, in, start, bodyBytes) != in.getInt(end - Frames.CHECKSUM_BYTES)) {
             in.readerIndex(in.writerIndex());
-            throw new CorruptedFrameException("the checksum of a frame of " + (end - start) + " bytes is wrong");
+            throw new CorruptedFrameException("checksum mismatch in a frame of " + (end - start) + " bytes");
         }
     }
 }

@@ -7,19 +7,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames that wait for a connection's loop, in the order in which they were added. Thread-safe: many threads add, the
- * loop takes.
+ * A FIFO queue of frames for a connection's loop. Thread-safe: many threads add, and the loop takes.
  *
- * <p>A stack that is turned round when it is taken: adding is one compare-and-set, and a burst from many threads costs
- * one flush.
+ * <p>It is a Treiber stack that is reversed when it is drained: adding is one compare-and-set, and a burst from many
+ * threads costs one flush.
  */
 final class FrameQueue {
     private final AtomicReference<@Nullable Outgoing> top = new AtomicReference<>();
     private final AtomicLong waitingBytes = new AtomicLong();
-    /** Whether the loop has been asked to take them. */
+    /** True if a drain is scheduled on the loop. */
     private final AtomicBoolean announced = new AtomicBoolean();
 
-    /** @return whether the outbox was empty */
+    /** @return whether the queue was empty */
     boolean add(Outgoing frame) {
         waitingBytes.addAndGet(frame.frameBytes());
         Outgoing before;
@@ -30,7 +29,7 @@ final class FrameQueue {
         return before == null;
     }
 
-    /** Has {@code loop} run {@code drain}, which calls {@link #takeAll}, unless it is going to. */
+    /** Schedules {@code drain}, which calls {@link #takeAll}, on {@code loop}, unless it is already scheduled. */
     void announce(Executor loop, Runnable drain) {
         if (announced.compareAndSet(false, true)) {
             loop.execute(drain);
@@ -51,7 +50,7 @@ final class FrameQueue {
         return ordered;
     }
 
-    /** Says that frames of so many bytes have been written or dropped. */
+    /** Records that frames with this many bytes have been written or dropped. */
     void left(long bytes) {
         waitingBytes.addAndGet(-bytes);
     }

@@ -20,7 +20,7 @@ final class FrameWriter {
         this.channel = channel;
     }
 
-    /** Serializes a frame. It leaves with the next {@link #flush}. */
+    /** Serializes a frame, which is sent by the next {@link #flush}. */
     void add(Outgoing frame) {
         int size = frame.frameBytes();
         ByteBuf buffer = open;
@@ -49,13 +49,13 @@ final class FrameWriter {
         channel.flush();
     }
 
-    /** Whether enough bytes wait for the socket to keep it busy. */
+    /** Returns whether enough bytes are queued to keep the socket busy. */
     boolean isCongested() {
         return channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable() > CONGESTED_BYTES
                 || !channel.isWritable();
     }
 
-    /** Runs a task on the loop once the socket has taken all written frames, unless one is waiting for that. */
+    /** Runs a task on the loop once the socket has accepted all written frames, unless a task is already waiting. */
     void whenDrained(Runnable task) {
         if (!awaitsDrain) {
             awaitsDrain = true;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.zip.CRC32C;
 
 /**
- * The frame that everything on a connection is in. Stateless.
+ * The frame format of all messages on a connection. Stateless.
  *
  * <pre>
  *  0        4      5              13       15
@@ -12,12 +12,14 @@ import java.util.zip.CRC32C;
  *    int32    int8   int64           int16               int32
  * </pre>
  *
- * All numbers are big endian; the length counts what follows it. The checksum is the CRC32C of everything between the
- * two; frames of the handshake have none, so that another version is told as such. It is what protects an entry between
- * two logs: TCP's own checksum misses one damaged segment in 65,536, and a follower must not vouch for bytes that its
- * leader never sent. Type is a {@link MessageType} code in requests and replies, 1 in a confirmation that says yes,
- * else 0. The body is protobuf in requests and replies, UTF-8 text in an error, see {@link Handshake} in its four
- * kinds, a term of 8 bytes and a group's name in a question for confirmation, and empty in ping, pong and confirmation.
+ * All numbers are big endian; the length counts the bytes after it. The checksum is the CRC32C of everything between
+ * the length and the checksum. Handshake frames have none, so that a version mismatch is reported as such. The checksum
+ * protects an entry in transit between two logs: TCP's own checksum misses one corrupt segment in 65,536, and a
+ * follower must not acknowledge bytes that its leader never sent.
+ *
+ * <p>The type is a {@link MessageType} code in requests and replies, 1 in a positive confirmation, and otherwise 0. The
+ * body is protobuf in requests and replies, UTF-8 text in an error, an 8-byte term and a group name in a confirmation
+ * request, and empty in ping, pong and confirmation. {@link Handshake} describes its own four kinds.
  */
 final class Frames {
     static final byte REQUEST = 1;
@@ -34,31 +36,31 @@ final class Frames {
     static final byte CONFIRMED = 11;
 
     static final int LENGTH_BYTES = 4;
-    /** Kind, call id, type: what the length counts besides the body. */
+    /** The size of kind, call id and type, which the length includes along with the body. */
     static final int HEAD_BYTES = 1 + 8 + 2;
 
     static final int OVERHEAD_BYTES = LENGTH_BYTES + HEAD_BYTES;
-    /** At the end of every frame but those of the handshake. */
+    /** The checksum ends every frame except those of the handshake. */
     static final int CHECKSUM_BYTES = 4;
 
-    /** Longest frame before the peer has proved who it is: text of another protocol reads as a far greater length. */
+    /** The maximum frame size before authentication. Text of another protocol decodes as a far greater length. */
     static final int HANDSHAKE_MAX_BYTES = 1024;
 
     private Frames() {}
 
-    /** What stands behind the body of a frame of that kind. */
+    /** The number of checksum bytes after the body of a frame of that kind. */
     static int checksumBytes(byte kind) {
         return kind >= HELLO && kind <= WELCOME ? 0 : CHECKSUM_BYTES;
     }
 
-    /** Everything but the length, of a frame whose checksum has been written or is about to be. */
+    /** Computes the checksum of a frame's head and body, excluding the length. */
     static int checksum(CRC32C crc, ByteBuf frame, int start, int bodyBytes) {
         crc.reset();
         crc.update(frame.internalNioBuffer(start + LENGTH_BYTES, HEAD_BYTES + bodyBytes));
         return (int) crc.getValue();
     }
 
-    /** A whole frame without body. */
+    /** Writes a complete frame without a body. */
     static void writeEmpty(ByteBuf out, byte kind) {
         int start = out.writerIndex();
         writeHead(out, kind, 0, 0, 0);

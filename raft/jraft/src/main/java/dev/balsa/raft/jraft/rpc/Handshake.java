@@ -23,12 +23,12 @@ import javax.crypto.spec.SecretKeySpec;
  *               ←  WELCOME    HMAC-SHA256(secret, "server", both nonces, cluster name)
  * </pre>
  *
- * The server's nonce is 16 bytes of chance, or 8 and 8 that follow from them and the server's name, see {@link
- * RpcConfig#name}.
+ * The server's nonce is 16 random bytes, or 8 random bytes and 8 derived from them and the server's name; see
+ * {@link RpcConfig#name}.
  *
- * <p>A server answers nothing to a stranger, closes on a wrong cluster name, and each side proves to the other that it
- * knows the secret without sending it. This keeps strays and nodes of other clusters out; against somebody who can
- * read or change packets only TLS helps.
+ * <p>The server does not respond to other protocols and closes the connection on a wrong cluster name. Each side proves
+ * that it knows the secret without sending it (mutual challenge-response). This keeps out stray clients and nodes of
+ * other clusters; only TLS protects against an attacker who can read or modify packets.
  */
 final class Handshake {
     static final int MAGIC = 0x424C5352; // "BLSR"
@@ -50,7 +50,7 @@ final class Handshake {
         this.clusterName = config.clusterName();
         this.name = config.name();
         this.asksNames = config.asksNames();
-        // A key must not be empty, a secret may.
+        // The secret may be empty, but an HMAC key must not be.
         this.key = digest(("balsa raft secret:" + config.secret()).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -66,7 +66,7 @@ final class Handshake {
         send(channel, Frames.HELLO, body.array());
     }
 
-    /** @throws CorruptedFrameException if the client is none, of another version or of another cluster */
+    /** @throws CorruptedFrameException if the client has a different protocol, version or cluster name */
     void onHello(ByteBuf in, int bodyBytes) {
         checkSize(bodyBytes >= 8 + ID_BYTES + NONCE_BYTES);
         checkVersion(in);
@@ -74,7 +74,7 @@ final class Handshake {
         clientNonce = read(in, NONCE_BYTES);
         String name = new String(read(in, bodyBytes - 8 - ID_BYTES - NONCE_BYTES), StandardCharsets.UTF_8);
         if (!name.equals(clusterName)) {
-            throw new CorruptedFrameException("peer is of cluster '" + name + "', this is '" + clusterName + "'");
+            throw new CorruptedFrameException("peer belongs to cluster '" + name + "', expected '" + clusterName + "'");
         }
     }
 
@@ -88,7 +88,7 @@ final class Handshake {
         send(channel, Frames.CHALLENGE, body.array());
     }
 
-    /** @throws CorruptedFrameException if the server is none, or of another version */
+    /** @throws CorruptedFrameException if the server has a different protocol or version */
     void onChallenge(ByteBuf in, int bodyBytes) {
         checkSize(bodyBytes == 8 + NONCE_BYTES);
         checkVersion(in);
@@ -113,7 +113,7 @@ final class Handshake {
         checkProof("server", in, bodyBytes);
     }
 
-    /** Whether the server has the name by which the client looked for it; also true when names do not matter. */
+    /** Returns whether the server has the name that the client connected to; true if names are not checked. */
     boolean isNamed(String expected) {
         if (!asksNames) {
             return true;
@@ -130,7 +130,7 @@ final class Handshake {
         System.arraycopy(hash, 0, nonce, NONCE_BYTES / 2, NONCE_BYTES / 2);
     }
 
-    /** The client's process, as its hello said. */
+    /** The client's process id, from its HELLO. */
     byte[] processId() {
         return processId;
     }
@@ -161,7 +161,8 @@ final class Handshake {
         }
         int version = in.readInt();
         if (version != VERSION) {
-            throw new CorruptedFrameException("peer speaks version " + version + ", this is version " + VERSION);
+            throw new CorruptedFrameException(
+                    "peer uses protocol version " + version + ", expected version " + VERSION);
         }
     }
 

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for what may block: elections, snapshot installations, pieces of files. Thread-safe. Three pools, so that a
- * copy that takes minutes delays no vote. Threads end when they have nothing to do; queues are bounded, what does not
- * fit is refused.
+ * Thread pools for work that may block: elections, snapshot installations and file chunks. There are three pools, so
+ * that a copy that takes minutes delays no vote. Idle threads exit. The queues are bounded, and excess tasks are
+ * rejected. Thread-safe.
  */
 final class Lanes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
@@ -24,7 +24,7 @@ final class Lanes implements AutoCloseable {
     private final ThreadPoolExecutor files;
 
     Lanes(String name, int installsMax) {
-        // Two: a vote of one group must not wait behind the disk flush of another's.
+        // Two threads, so that one group's vote does not wait for another group's disk flush.
         control = pool(name + "-control", 2, 4096);
         install = pool(name + "-install", installsMax, installsMax);
         files = pool(name + "-files", 2, 256);
@@ -39,7 +39,7 @@ final class Lanes implements AutoCloseable {
         };
     }
 
-    /** Runs something that may block; drops it, with a line in the log, where not even the queue has room. */
+    /** Runs a task that may block. If the queue is full, drops the task and logs an error. */
     void runControl(Runnable task) {
         try {
             control.execute(task);
@@ -50,7 +50,7 @@ final class Lanes implements AutoCloseable {
         }
     }
 
-    /** Refuses new work, interrupts what runs, and waits a little for it. */
+    /** Rejects new tasks, interrupts running ones, and waits briefly for them. */
     @Override
     public void close() {
         for (ThreadPoolExecutor pool : new ThreadPoolExecutor[] {control, install, files}) {

@@ -4,11 +4,11 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.List;
 
 /**
- * Tells where the members are that JRaft names by endpoints at which they were once. Called for each request: must be
- * quick.
+ * Resolves the endpoints by which JRaft names members to their current addresses. Called for each request, so it must
+ * be fast.
  */
 public interface MemberLocator {
-    /** Everybody is where his name says. */
+    /** The locator for members whose addresses equal their names. */
     MemberLocator UNMOVED = new MemberLocator() {
         @Override
         public Endpoint locate(Endpoint named) {
@@ -21,9 +21,9 @@ public interface MemberLocator {
         }
     };
 
-    /** Where to connect to for an endpoint that JRaft names. */
+    /** Returns the address to connect to for an endpoint that JRaft names. */
     Endpoint locate(Endpoint named);
 
-    /** What JRaft calls those who are at an address. */
+    /** Returns JRaft's names of the members at an address. */
     List<Endpoint> namesAt(Endpoint address);
 }

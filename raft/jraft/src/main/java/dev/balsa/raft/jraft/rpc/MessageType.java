@@ -17,24 +17,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's messages: their numbers on the wire, and on which thread each is handled. Immutable. Numbers are never
- * reused.
+ * JRaft's messages, with their codes on the wire and the thread that handles each. Immutable. Codes are never reused.
  *
- * <p><b>Why on the loop.</b> A follower's AppendEntries (which is also the heartbeat) takes NodeImpl's write lock,
- * checks terms in memory, copies the entries out and publishes one event to the log's ring; it does not wait for the
- * disk, the reply comes later from the log's thread. It asks beforehand whether the ring has room and answers busy if
- * not, so it does not wait there either, unless other producers fill the ring in between; a follower has none. It
- * does wait where another thread holds the lock, and that one may write term and vote to disk: only around elections.
- * ReadIndex reads memory and sends heartbeats. The reply to an AppendEntries moves the commit index (one event to the
- * state machine's ring) and sends the next entries, which normally are in memory; for a follower far behind they are
- * read from the log's files, at most maxBodySize a time. That is the price for two hand-overs less on each entry.
+ * <p><b>Handled on the event loop.</b> On a follower, AppendEntries (which is also the heartbeat) takes NodeImpl's
+ * write lock, checks terms in memory, copies the entries and publishes one event to the log's ring. It does not wait
+ * for the disk; the log's thread sends the reply later. It first checks the ring's capacity and replies busy if the
+ * ring is full, so it blocks there only if other producers fill the ring in between, and a follower has none. It does
+ * block while another thread holds the lock, which may be persisting the term and vote, but only around elections.
+ * ReadIndex reads memory and sends heartbeats. The reply to an AppendEntries advances the commit index (one event to
+ * the state machine's ring) and sends the next entries. These are normally in memory; for a follower that is far
+ * behind, they are read from the log's files, at most maxBodySize at a time. That is the price of saving two thread
+ * handoffs per entry.
  *
- * <p>So a loop that serves Raft must not be one that the state machine's thread waits for: a full state machine ring
- * blocks the loop until that thread goes on.
+ * <p>The state machine's thread must therefore never wait for a loop that serves Raft: a full state machine ring blocks
+ * the loop until that thread makes progress.
  *
- * <p><b>Why not.</b> A vote waits until the log has been flushed and then writes term and vote to disk, with replies
- * doing the same on the candidate; TimeoutNow starts an election; InstallSnapshot blocks until the snapshot has been
- * copied; GetFile reads a file, and its reply writes one. Their replies go to the executor that JRaft names.
+ * <p><b>Handled on other threads.</b> RequestVote waits until the log is flushed and then persists the term and vote,
+ * and its reply does the same on the candidate. TimeoutNow starts an election. InstallSnapshot blocks until the
+ * snapshot has been copied. GetFile reads a file, and its reply writes one. The replies run on the executor that JRaft
+ * specifies.
  */
 enum MessageType {
     PING(1, RpcRequests.PingRequest.getDefaultInstance(), Lane.LOOP, false),
@@ -70,7 +71,7 @@ enum MessageType {
     RESET_LEARNERS(47, CliRequests.ResetLearnersRequest.getDefaultInstance(), Lane.CONTROL, false),
     LEARNERS_OP_RESPONSE(48, CliRequests.LearnersOpResponse.getDefaultInstance(), Lane.CONTROL, false);
 
-    /** Where a request is handled. */
+    /** The threads on which a request is handled. */
     enum Lane {
         /** On the event loop that read it: must not block. */
         LOOP,
@@ -78,7 +79,7 @@ enum MessageType {
         CONTROL,
         /** Installation of a snapshot: blocks a thread for as long as the copy takes. */
         INSTALL,
-        /** Pieces of snapshot files. */
+        /** Chunks of snapshot files. */
         FILES
     }
 
@@ -89,7 +90,7 @@ enum MessageType {
     static {
         for (MessageType type : values()) {
             if (BY_CODE[type.code] != null) {
-                throw new IllegalStateException("two messages with number " + type.code);
+                throw new IllegalStateException("duplicate message type code " + type.code);
             }
             BY_CODE[type.code] = type;
             BY_CLASS.put(type.messageClass, type);
@@ -119,9 +120,7 @@ enum MessageType {
         return lane;
     }
 
-    /**
-     * Whether the callback of such a request runs on the loop that reads the reply, instead of the executor it names.
-     */
+    /** Returns whether the request's callback runs on the loop that reads the reply, rather than on its executor. */
     boolean repliesOnLoop() {
         return repliesOnLoop;
     }
@@ -142,9 +141,9 @@ enum MessageType {
     /**
      * Parses the next {@code length} bytes of a buffer; the message does not depend on the buffer afterwards.
      *
-     * <p>Protobuf reads direct memory by way of one array on the heap. The data of an AppendEntries, which may be
-     * long, is a view of that array instead of a second copy; JRaft then copies each entry out into an array that the
-     * log keeps.
+     * <p>Protobuf reads direct memory through one array on the heap. The data of an AppendEntries, which may be long,
+     * is a view of that array instead of a second copy; JRaft then copies each entry out into an array that the log
+     * keeps.
      */
     Message parse(ByteBuf in, int length) throws InvalidProtocolBufferException {
         ByteBuffer bytes = in.nioBuffer(in.readerIndex(), length);
@@ -156,7 +155,7 @@ enum MessageType {
         return parser.parseFrom(view);
     }
 
-    /** Appends a message of a known size to a buffer that has room for it. */
+    /** Appends a message of a known size to a buffer with enough capacity. */
     static void serialize(Message message, ByteBuf out, int size) {
         int start = out.writerIndex();
         CodedOutputStream stream = CodedOutputStream.newInstance(out.internalNioBuffer(start, size));

@@ -9,8 +9,8 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What JRaft's service loader finds instead of Bolt. Stateless: a client gets its process's {@link RaftRpc} from the
- * options of its node, through JRaft's own helper for configuring clients.
+ * The RPC factory that JRaft's service loader finds instead of Bolt's. Stateless: a client gets its process's
+ * {@link RaftRpc} from its node's options, through JRaft's client configuration helper.
  */
 @SPI(name = "balsa-netty", priority = 100)
 public final class NettyRaftRpcFactory implements RaftRpcFactory {
@@ -23,10 +23,7 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
         return options instanceof RaftNodeOptions own ? client -> ((NettyRpcClient) client).use(own.rpc()) : null;
     }
 
-    /**
-     * A client without helper has no configuration, and says so when it is used: nothing is sent in the clear by
-     * mistake.
-     */
+    /** A client without a helper is unconfigured and throws when used, so nothing is sent in plaintext by mistake. */
     @Override
     public RpcClient createRpcClient(@Nullable ConfigHelper<RpcClient> helper) {
         NettyRpcClient client = new NettyRpcClient();
@@ -36,7 +33,7 @@ public final class NettyRaftRpcFactory implements RaftRpcFactory {
         return client;
     }
 
-    /** A server without helper has no configuration, and says so in {@code init}. */
+    /** A server without a helper is unconfigured and throws in {@code init}. */
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
         NettyRpcServer server = new NettyRpcServer(endpoint);

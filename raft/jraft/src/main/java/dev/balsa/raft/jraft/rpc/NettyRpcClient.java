@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Raft node's view of the process's connections. Thread-safe: it only passes on to {@link RpcPeer}. Shutting it
- * down leaves the connections to the other nodes of the process.
+ * One Raft node's view of the process's connections. Thread-safe, as it only delegates to {@link RpcPeer}. Shutting it
+ * down leaves the connections open for the process's other Raft nodes.
  */
 public final class NettyRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcClient.class);
@@ -38,9 +38,12 @@ public final class NettyRpcClient implements RpcClient {
             .setErrorCode(RaftError.EHOSTDOWN.getNumber())
             .setErrorMsg("no connection")
             .build();
-    /** What a synchronous call waits beyond its timeout for the wheel to say so. */
+    /** The time that a synchronous call waits beyond its timeout for the timeout wheel to report it. */
     private static final int GRACE_MILLIS = 1000;
-    /** Entries that wait behind others get this much more time: after a timeout JRaft sends all of them again. */
+    /**
+     * The send rate assumed when extending the timeout of entries behind a backlog. After a timeout, JRaft resends all
+     * of them.
+     */
     private static final int BACKLOG_BYTES_PER_MILLI = 4 << 10;
 
     private final SpareFollowers spares = new SpareFollowers();
@@ -64,10 +67,7 @@ public final class NettyRpcClient implements RpcClient {
         return owner;
     }
 
-    /**
-     * Starts to connect to the peers that the node's first configuration names, so that an election finds
-     * connections.
-     */
+    /** Starts connecting to the peers of the node's initial configuration, so that an election finds connections. */
     @Override
     public boolean init(RpcOptions options) {
         rpc().add(this);
@@ -97,9 +97,9 @@ public final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Whether a request is worth sending; see {@link RpcPeer#ask}. Also true while the first attempt to connect is
-     * under way: JRaft asks under NodeImpl's write lock and must not be made to wait, and a false here costs an
-     * election round.
+     * Returns whether a request is worth sending; see {@link RpcPeer#ask}. Also true during the first connection
+     * attempt: JRaft calls this under NodeImpl's write lock, so it must not block, and false would cost an election
+     * round.
      */
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
@@ -117,7 +117,7 @@ public final class NettyRpcClient implements RpcClient {
         replicators = group;
     }
 
-    /** On a lane that may block: a connection has come up, so replicators that could not start may start now. */
+    /** Called on a lane that may block when a connection is established, to start replicators that could not start. */
     void onConnected(Endpoint endpoint) {
         ReplicatorGroup group = replicators;
         if (group == null || closed) {
@@ -134,10 +134,10 @@ public final class NettyRpcClient implements RpcClient {
     /**
      * Sends a request and waits for the reply.
      *
-     * <p>One caller may not be made to wait: JRaft's {@code connect}, which sends a ping to a peer without connection
-     * while it holds NodeImpl's write lock. It gets its answer at once: OK if an attempt to connect is under way.
+     * <p>One caller must not block: JRaft's {@code connect}, which pings an unconnected peer while it holds NodeImpl's
+     * write lock. It gets an immediate response, which is OK if a connection attempt is in progress.
      *
-     * @throws RemotingException also if called on the peer's own loop, which would wait for itself
+     * @throws RemotingException also if called on the peer's own loop, which would deadlock
      */
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
@@ -147,7 +147,7 @@ public final class NettyRpcClient implements RpcClient {
             return peer.ask() ? OK : NOT_CONNECTED;
         }
         if (peer.loop().inEventLoop()) {
-            throw new RemotingException("a synchronous call on the event loop would never end");
+            throw new RemotingException("a synchronous call on the event loop would deadlock");
         }
         CompletableFuture<Object> result = new CompletableFuture<>();
         invokeAsync(endpoint, request, context, new Waiting(result), timeoutMillis);
@@ -161,13 +161,12 @@ public final class NettyRpcClient implements RpcClient {
     }
 
     /**
-     * Sends a request. The callback runs exactly once and never in this call's stack, unless this throws; then it
-     * does not run.
+     * Sends a request. The callback runs exactly once and never on this call's stack; if this method throws, it does
+     * not run.
      *
-     * @param context not used: JRaft asks in it for checksums, which log entries and snapshot files here have of
-     *     their own
-     *
-     * @throws RemotingException if the request was refused: closed, too large, or too much outstanding
+     * @param context unused: JRaft requests checksums in it, but log entries and snapshot files have their own
+     * @throws RemotingException if the request was refused: the client is closed, the request is too large, or too many
+     *     are outstanding
      */
     @Override
     public void invokeAsync(
@@ -179,7 +178,7 @@ public final class NettyRpcClient implements RpcClient {
             throws RemotingException {
         MessageType type = MessageType.of(request);
         if (type == null) {
-            throw new RemotingException("no number for messages of class " + request.getClass().getName());
+            throw new RemotingException("no message type code for class " + request.getClass().getName());
         }
         if (closed) {
             throw new ConnectionFailureException("client is shut down");
@@ -187,7 +186,7 @@ public final class NettyRpcClient implements RpcClient {
         RpcPeer peer = rpc().peer(endpoint);
         long now = System.nanoTime();
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
-            throw new RemotingException("this member is still applying its log, and lets others stand first");
+            throw new RemotingException("election deferred: this member is still applying its log");
         }
         InvokeCallback answer = callback;
         long gatherNanos = 0;
@@ -210,7 +209,7 @@ public final class NettyRpcClient implements RpcClient {
         peer.send(call, gatherNanos);
     }
 
-    /** Completes on the loop whatever the request's type: only a future waits for it. */
+    /** Completes on the loop for every request type, because it only completes a future. */
     record Waiting(CompletableFuture<Object> result) implements InvokeCallback {
         @Override
         public void complete(@Nullable Object reply, @Nullable Throwable error) {

@@ -27,10 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's server on one address. Thread-safe: processors and listeners in concurrent collections, the rest per
- * connection.
+ * JRaft's server on one address. Thread-safe: processors and listeners are in concurrent collections, and all other
+ * state is per connection.
  *
- * <p>JRaft's own AppendEntries processor is replaced by {@link AppendEntriesProcessor}, however it is registered.
+ * <p>JRaft's own AppendEntries processor is replaced by {@link AppendEntriesProcessor}, regardless of how it is
+ * registered.
  */
 public final class NettyRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(NettyRpcServer.class);
@@ -57,16 +58,17 @@ public final class NettyRpcServer implements RpcServer {
     RaftRpc rpc() {
         RaftRpc owner = rpc;
         if (owner == null) {
-            throw new IllegalStateException("this server has no configuration: make it with RaftRpc.server(endpoint)");
+            throw new IllegalStateException(
+                    "this server has no configuration: create it with RaftRpc.server(endpoint)");
         }
         return owner;
     }
 
     /**
-     * Binds and starts to accept.
+     * Binds and starts accepting connections.
      *
      * @return true
-     * @throws UncheckedIOException if the address cannot be bound: JRaft's caller ignores a returned false
+     * @throws UncheckedIOException if the address cannot be bound, because JRaft ignores a result of false
      */
     @Override
     public synchronized boolean init(@Nullable Void nothing) {
@@ -96,7 +98,7 @@ public final class NettyRpcServer implements RpcServer {
             throw new UncheckedIOException(new IOException(why, bound.cause()));
         }
         listening = bound.channel();
-        LOG.info("raft listens on {}{}", text(bound.channel().localAddress()), tls == null ? "" : " (TLS)");
+        LOG.info("raft listening on {}{}", text(bound.channel().localAddress()), tls == null ? "" : " (TLS)");
         return true;
     }
 
@@ -114,9 +116,7 @@ public final class NettyRpcServer implements RpcServer {
         channel.pipeline().addLast(new ServerConnection(this, channel));
     }
 
-    /**
-     * Loop: a client has introduced itself. An older connection of the same process is dead, it has just not noticed.
-     */
+    /** On the loop: a client has completed its handshake. Closes older, stale connections of the same process. */
     void opened(ServerConnection connection) {
         for (ServerConnection other : connections) {
             if (Arrays.equals(other.clientId(), connection.clientId())) {
@@ -126,7 +126,7 @@ public final class NettyRpcServer implements RpcServer {
         connections.add(connection);
     }
 
-    /** Loop: a connection is gone. */
+    /** On the loop: a connection has closed. */
     void closed(ServerConnection connection, boolean wasOpen) {
         connections.remove(connection);
         if (!wasOpen) {
@@ -136,7 +136,7 @@ public final class NettyRpcServer implements RpcServer {
             try {
                 listener.onClosed(connection.remoteAddress(), connection);
             } catch (RuntimeException e) {
-                LOG.error("listener for closed connections failed", e);
+                LOG.error("raft: close listener failed for the connection from {}", connection.remoteAddress(), e);
             }
         }
     }
@@ -147,19 +147,19 @@ public final class NettyRpcServer implements RpcServer {
 
     @Override
     public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
-        // JRaft's listener only clears what its own AppendEntries processor keeps for a connection.
+        // JRaft's listener only clears the per-connection state of its own AppendEntries processor.
         if (!(listener instanceof AppendEntriesRequestProcessor)) {
             closedListeners.add(listener);
         }
     }
 
-    /** @throws IllegalArgumentException if the processor's message is none of JRaft's RPC */
+    /** @throws IllegalArgumentException if the processor's message is not one of JRaft's RPC messages */
     @Override
-    @SuppressWarnings("unchecked") // a processor's interest names its own parameter
+    @SuppressWarnings("unchecked") // A processor's interest names its own type parameter.
     public void registerProcessor(RpcProcessor<?> processor) {
         MessageType type = MessageType.ofClassName(processor.interest());
         if (type == null) {
-            throw new IllegalArgumentException("no number for messages of class " + processor.interest());
+            throw new IllegalArgumentException("no message type code for class " + processor.interest());
         }
         RpcProcessor<?> used =
                 processor instanceof AppendEntriesRequestProcessor ? new AppendEntriesProcessor() : processor;
@@ -178,12 +178,12 @@ public final class NettyRpcServer implements RpcServer {
         return listening != null;
     }
 
-    /** Whether this is the server at an endpoint. */
+    /** Returns whether this server is bound to an endpoint. */
     boolean isAt(Endpoint endpoint) {
         return bind.equals(endpoint);
     }
 
-    /** Stops listening and closes every connection; waits for it unless called on a loop. */
+    /** Stops listening and closes every connection. Waits for the port to close unless called on its loop. */
     @Override
     public synchronized void shutdown() {
         Channel channel = listening;

@@ -7,10 +7,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame on its way out, and a link of the {@link FrameQueue} it waits in.
+ * An outgoing frame, which is also a node of the {@link FrameQueue} that it waits in.
  *
- * <p>Filled by one thread, then owned by the outbox, then by the connection's loop. A message is serialized on the
- * loop: a request may live in a buffer that JRaft reuses once the call's callback has run, and only the loop knows
+ * <p>Filled by one thread, then owned by the queue, then by the connection's loop. A message is serialized on the loop,
+ * because a request may refer to a buffer that JRaft reuses once the call's callback has run, and only the loop knows
  * that it has not.
  */
 class Outgoing {
@@ -40,7 +40,7 @@ class Outgoing {
         bodyBytes = text.length;
     }
 
-    /** @param bytes not changed by anyone until the frame is written */
+    /** @param bytes must not be modified until the frame is written */
     final void carryBytes(byte newKind, byte[] bytes) {
         kind = newKind;
         type = 0;
@@ -61,7 +61,7 @@ class Outgoing {
         return Frames.OVERHEAD_BYTES + bodyBytes + Frames.CHECKSUM_BYTES;
     }
 
-    /** Appends the frame; {@code out} has room for {@link #frameBytes()}. */
+    /** Appends the frame; {@code out} must have capacity for {@link #frameBytes()}. */
     final void writeTo(ByteBuf out, CRC32C crc) {
         int start = out.writerIndex();
         Frames.writeHead(out, kind, callId, type, bodyBytes);
@@ -74,7 +74,7 @@ class Outgoing {
         out.writeInt(Frames.checksum(crc, out, start, bodyBytes));
     }
 
-    /** Lets go of the message: a pending call must not keep a written request's bytes alive. */
+    /** Releases the message, so that a pending call does not retain the bytes of a written request. */
     final void forgetBody() {
         message = null;
         text = NOTHING;

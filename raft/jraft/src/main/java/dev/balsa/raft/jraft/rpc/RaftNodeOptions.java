@@ -5,8 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Options of a Raft node that remember the process's transport. Not thread-safe, as JRaft's own. Made by {@link
- * RaftRpc}.
+ * Raft node options that carry the process's transport. Created by {@link RaftRpc}. Not thread-safe, like JRaft's own.
  */
 final class RaftNodeOptions extends NodeOptions {
     private final RaftRpc rpc;

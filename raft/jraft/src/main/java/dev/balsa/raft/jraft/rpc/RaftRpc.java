@@ -28,9 +28,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * What the Raft transport of one process has once: event loops, timers, lanes for what blocks, and one connection to
- * each endpoint, which all groups share. Thread-safe: concurrent collections; what belongs to a connection is owned
- * by its loop.
+ * The process-wide part of the Raft transport: event loops, timers, lanes for blocking work, and one connection to each
+ * endpoint, shared by all groups. Thread-safe through concurrent collections; the state of a connection is owned by its
+ * loop.
  */
 public final class RaftRpc implements AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
@@ -59,15 +59,16 @@ public final class RaftRpc implements AutoCloseable {
         this.connector = new Connector(this);
     }
 
-    /** With loops of its own. */
+    /** Opens a transport with its own event loops. */
     public static RaftRpc open(RpcConfig config) {
         String name = "raft-rpc-" + COUNT.incrementAndGet();
         return new RaftRpc(config, Transports.newLoops(name, config.loopThreads()), true, name);
     }
 
     /**
-     * On loops that the process has already and will close itself. They must not be ones that the state machine's
-     * thread waits for; see {@link MessageType}. Where Raft's sockets do not run on them (io_uring), it has its own.
+     * Opens a transport on existing event loops, which the caller closes. The state machine's thread must never wait
+     * for these loops; see {@link MessageType}. If Raft's sockets cannot run on them (io_uring), the transport creates
+     * its own.
      */
     public static RaftRpc open(RpcConfig config, EventLoopGroup loops) {
         return Transports.areUsable(loops)
@@ -76,10 +77,10 @@ public final class RaftRpc implements AutoCloseable {
     }
 
     /**
-     * A server with the processors of a replica. JRaft's administration by RPC is not among them: membership is
-     * changed by the process that leads.
+     * Creates a server with the processors of a replica. JRaft's administrative RPCs are not included, because the
+     * leader's process changes the membership.
      *
-     * @param bind address to listen on; only this one. Starts with {@code init(null)}
+     * @param bind the only address to listen on; the server starts with {@code init(null)}
      */
     public RpcServer server(Endpoint bind) {
         NettyRpcServer server = new NettyRpcServer(bind);
@@ -94,27 +95,27 @@ public final class RaftRpc implements AutoCloseable {
         return server;
     }
 
-    /** A client outside of any node. */
+    /** Creates a client that belongs to no node. */
     public RpcClient client() {
         NettyRpcClient client = new NettyRpcClient();
         client.use(this);
         return client;
     }
 
-    /** Options for a Raft node of this process; all else in them is JRaft's default. */
+    /** Returns options for a Raft node of this process, with JRaft's defaults otherwise. */
     public NodeOptions nodeOptions() {
         return nodeOptions(() -> 0, () -> false);
     }
 
     /**
-     * @param committed an index that the node has committed, without waiting: see {@link SpareFollowers}
-     * @param behind whether it is still applying its log: see {@link Candidacy}
+     * @param committed supplies, without blocking, an index that the node has committed; see {@link SpareFollowers}
+     * @param behind whether the node is still applying its log; see {@link Candidacy}
      */
     public NodeOptions nodeOptions(LongSupplier committed, BooleanSupplier behind) {
         return new RaftNodeOptions(this, committed, behind);
     }
 
-    /** Who answers the questions of leaders whether their term is still this process's. */
+    /** Sets the source of terms for the confirmation requests of remote leaders. */
     public void termSource(TermSource source) {
         termSource = source;
     }
@@ -123,12 +124,12 @@ public final class RaftRpc implements AutoCloseable {
         memberLocator = locator;
     }
 
-    /** Whom JRaft names by this endpoint was found elsewhere: there may be a connection already. */
+    /** Reports that the member with this name has a new address, to which a connection may already exist. */
     public void found(Endpoint named) {
         lanes.runControl(() -> clients.forEach(client -> client.onConnected(named)));
     }
 
-    /** Whether a connection of this process has ever ended at a server of this process. */
+    /** Returns whether this process has ever connected to one of its own servers. */
     public boolean hasMetItself() {
         return metItself;
     }
@@ -144,11 +145,12 @@ public final class RaftRpc implements AutoCloseable {
     }
 
     /**
-     * Asks an endpoint whether its replica of a group is in that term at some moment after this call. The callback gets
-     * a Boolean or an error, on a loop; see {@link TermSource} for what a yes proves.
+     * Asks an endpoint whether its replica of a group is in that term at some point after this call. The callback gets
+     * a Boolean or an error, on a loop; {@link TermSource} explains what a confirmation proves.
      *
-     * @param question made by {@link #question}
-     * @throws RemotingException if there is no connection, or too much is outstanding; the callback does not run then
+     * @param question created by {@link #question}
+     * @throws RemotingException if there is no connection or too many requests are outstanding; the callback does not
+     *     run then
      */
     public void confirm(Endpoint endpoint, byte[] question, InvokeCallback callback, int timeoutMillis)
             throws RemotingException {
@@ -163,7 +165,7 @@ public final class RaftRpc implements AutoCloseable {
         peer.send(call);
     }
 
-    /** What {@link #confirm} sends: it can be sent to several endpoints and again. */
+    /** Encodes the request for {@link #confirm}. It can be sent repeatedly and to several endpoints. */
     public static byte[] question(String group, long term) {
         byte[] name = group.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(Long.BYTES + name.length).putLong(term).put(name).array();
@@ -174,7 +176,7 @@ public final class RaftRpc implements AutoCloseable {
         return loops.next();
     }
 
-    /** Starts to connect to an endpoint, so that its first request finds a connection. Returns at once. */
+    /** Starts connecting to an endpoint, so that its first request finds a connection. Does not block. */
     public void warm(Endpoint endpoint) {
         for (NettyRpcServer server : servers) {
             if (server.isAt(memberLocator.locate(endpoint))) {
@@ -188,7 +190,7 @@ public final class RaftRpc implements AutoCloseable {
         return stats;
     }
 
-    /** Closes servers and connections, fails what is pending, and ends every thread that this made. */
+    /** Closes servers and connections, fails pending calls, and stops every thread that this transport created. */
     @Override
     public synchronized void close() {
         if (closed) {
@@ -198,16 +200,17 @@ public final class RaftRpc implements AutoCloseable {
         servers.forEach(NettyRpcServer::shutdown);
         peers.values().forEach(RpcPeer::shutdown);
         if (ownLoops) {
-            // The calls that were just failed may hand their callbacks to the lanes, so these go last.
+            // The calls that were just failed may submit their callbacks to the lanes, so the lanes close last.
             var _ = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
         }
         lanes.close();
     }
 
     /**
-     * One for each address, whatever its process is called: a server keeps one connection of a process.
+     * Returns the peer for a name. There is one per address, whatever the name, because a server keeps only one
+     * connection from each process.
      *
-     * @throws IllegalStateException if this is closed
+     * @throws IllegalStateException if the transport is closed
      */
     RpcPeer peer(Endpoint named) {
         Endpoint endpoint = memberLocator.locate(named);
@@ -223,7 +226,7 @@ public final class RaftRpc implements AutoCloseable {
         return peers.computeIfAbsent(copy, key -> new RpcPeer(this, key, loops.next()));
     }
 
-    /** Loop: tells the nodes of this process that an endpoint can be reached now. */
+    /** On the loop: notifies the nodes of this process that an endpoint has become reachable. */
     void connected(Endpoint endpoint) {
         lanes.runControl(() -> memberLocator.namesAt(endpoint)
                 .forEach(named -> clients.forEach(client -> client.onConnected(named))));

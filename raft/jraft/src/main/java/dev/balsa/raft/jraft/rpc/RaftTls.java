@@ -4,18 +4,18 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 
 /**
- * Mutual TLS between replicas, asked anew for each connection, so that certificates can be replaced while the process
- * runs. What is given stands first in the connection's pipeline, and may be a handler that decides by what the other
- * side says. Thread-safe.
+ * Mutual TLS between replicas. A handler is requested for each connection, so certificates can be replaced while the
+ * process runs. The handler is first in the connection's pipeline, and may select the protocol from the peer's first
+ * bytes. Thread-safe.
  *
- * <p>The authority is the cluster: whoever holds a certificate of it may open a connection, and nobody else. Host names
- * are not compared, because replicas know each other by addresses that move; so the authority must sign nothing but
- * this cluster's processes and clients. Beyond that both ends must know the secret.
+ * <p>The certificate authority (CA) defines the cluster: exactly the holders of its certificates may connect. Host
+ * names are not verified, because the addresses of replicas change, so the CA must sign only this cluster's processes
+ * and clients. In addition, both ends must know the secret.
  */
 public interface RaftTls {
-    /** For a connection that was accepted: the peer must show a certificate of the authority. */
+    /** Returns the handler for an accepted connection. The peer must present a certificate signed by the CA. */
     ChannelHandler accepting(Channel channel);
 
-    /** For a connection that is made here: shows the own certificate, and believes only those of the authority. */
+    /** Returns the handler for an outgoing connection. It presents the local certificate and trusts only the CA. */
     ChannelHandler connecting(Channel channel);
 }

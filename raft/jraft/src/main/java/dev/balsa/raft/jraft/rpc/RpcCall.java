@@ -9,19 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request and what becomes of it. Made by any thread, then owned by its peer's loop; its callback runs exactly
- * once, and never inside the caller's own stack (the caller may hold locks that the callback takes).
+ * A request and its outcome. Created by any thread, then owned by its peer's loop. Its callback runs exactly once, and
+ * never on the caller's stack, because the caller may hold locks that the callback takes.
  */
 final class RpcCall extends Outgoing {
     private static final Logger LOG = LoggerFactory.getLogger(RpcCall.class);
 
     final long deadlineNanos;
-    /** Links and place in the {@link TimeoutWheel}; -1 while in none. */
+    /** The links and bucket in the {@link TimeoutWheel}; the bucket is -1 while the call is not in a wheel. */
     @Nullable RpcCall earlier;
 
     @Nullable RpcCall later;
     int bucket = -1;
-    /** Whether the call may leave before earlier calls that wait for the socket. */
+    /** True if the call may be sent before earlier calls that wait for the socket. */
     boolean overtakes;
 
     private final RpcPeer peer;
@@ -48,10 +48,10 @@ final class RpcCall extends Outgoing {
 
     void timeOut() {
         peer.forget(this);
-        complete(null, new InvokeTimeoutException(what + " to " + peer.endpoint() + ": no reply in time"));
+        complete(null, new InvokeTimeoutException(what + " to " + peer.endpoint() + ": timeout waiting for the reply"));
     }
 
-    /** Runs the callback, here if the request's type says so, else where the callback asks for. On the loop only. */
+    /** Runs the callback, inline if the request's type requires it, otherwise on its executor. On the loop only. */
     void complete(@Nullable Object result, @Nullable Throwable error) {
         if (done) {
             return;
@@ -66,7 +66,7 @@ final class RpcCall extends Outgoing {
         try {
             executor.execute(() -> run(result, error));
         } catch (RejectedExecutionException e) {
-            // JRaft stops a node's executor before all its calls have come back, and a full one must not lose a
+            // JRaft stops a node's executor before all its calls have completed, and a full executor must not lose a
             // callback.
             peer.lanes().runControl(() -> run(result, error));
         }

@@ -5,16 +5,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the transport of one process needs to know. Immutable.
+ * The configuration of a process's Raft transport. Immutable.
  *
  * @param clusterName both ends of a connection must name the same cluster
- * @param name {@code host:port} by which all others know this process; empty: it does not say
- * @param asksNames whether it knows the others by such names, too: then a connection counts only if whoever answers has
- *     the name that was meant, because hosts of names change
- * @param secret both ends must know it; empty for none. It never travels: each end proves that it knows it
- * @param admits whether the secret is a valid credential now, for a peer at that address
- * @param tls mutual TLS, or null for plain TCP
- * @param loopThreads event loops for all Raft connections of the process; unused where loops are given
+ * @param name the {@code host:port} by which other processes know this one; empty to announce none
+ * @param asksNames whether this process also knows the others by such names. A connection is then valid only if the
+ *     responder has the expected name, because the host behind a name can change
+ * @param secret both ends must know it; empty for none. It is never sent: each end proves that it knows it
+ * @param admits whether the secret is currently a valid credential for a peer at that address
+ * @param tls mutual TLS, or null for plaintext TCP
+ * @param loopThreads event loops for all Raft connections of the process; unused if loops are given
  */
 public record RpcConfig(
         String clusterName,
@@ -26,7 +26,7 @@ public record RpcConfig(
         int loopThreads,
         RpcLimits limits,
         RpcTimes times) {
-    /** One loop, no secret, plain TCP, default limits and times. */
+    /** One loop, no secret, plaintext TCP, default limits and timeouts. */
     public static RpcConfig defaults(String clusterName) {
         return new RpcConfig(clusterName, "", false, "", _ -> true, null, 1, RpcLimits.DEFAULT, RpcTimes.DEFAULT);
     }
@@ -55,7 +55,7 @@ public record RpcConfig(
         return new RpcConfig(clusterName, name, asksNames, secret, admits, tls, loopThreads, limits, newTimes);
     }
 
-    /** Without the secret: records end up in logs. */
+    /** Omits the secret, because records end up in logs. */
     @Override
     public String toString() {
         String known = secret.isEmpty() ? "none" : "***";

@@ -23,31 +23,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An endpoint that this process sends requests to, over one connection that all groups share. Owned by one event
- * loop; the methods marked so may be called by any thread and only look at volatile fields or leave a note for the
- * loop.
+ * An endpoint that this process sends requests to, over one connection that all groups share. Owned by one event loop.
+ * Methods marked "any thread" only read volatile fields or submit a task to the loop.
  *
  * <pre>
  *          ask                welcome
  *   IDLE ───────→ CONNECTING ─────────→ UP
- *    ↑ nobody asks   ↑    │ refused      │ closed, silent
+ *    ↑ unused        ↑    │ refused      │ closed, idle timeout
  *    │               │    ↓              ↓
  *    └───────────── WAITING ←────────────┘
  * </pre>
  *
- * <p>Requests leave in the order in which they were sent, which is what JRaft's pipelining needs. Only a heartbeat
- * overtakes requests that wait for a congested socket, so that a long backlog does not look like a failure. While
- * a first attempt is under way they are kept; in WAITING they fail at once, as they do when too many bytes or replies
- * are outstanding: JRaft takes that as a lost message and repeats what matters.
+ * <p>Requests are written in submission order, as JRaft's pipelining requires. Only a heartbeat overtakes requests that
+ * wait for a congested socket, so that a long backlog does not look like a failure. Requests are queued during a first
+ * connection attempt. They fail immediately in WAITING, or when too many bytes or replies are outstanding; JRaft treats
+ * that as a lost message and retries as needed.
  */
 final class RpcPeer {
     private static final Logger LOG = LoggerFactory.getLogger(RpcPeer.class);
-    /** An endpoint for which nobody asks for so long is not connected to again. */
+    /** An endpoint that is unused for this long is not reconnected. */
     private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** What versions before parts of commands take. */
+    /** The frame limit of releases that do not split long commands into parts. */
     private static final int OLD_FRAME_MAX_BYTES = 64 << 20;
-    /** So much leaves without waiting for more. */
+    /** A batch of this size is sent without waiting for more. */
     private static final int GATHERED_BYTES_MAX = 256 << 10;
 
     private enum State {
@@ -67,7 +66,7 @@ final class RpcPeer {
     private final Runnable drain = this::drain;
 
     private volatile State state = State.IDLE;
-    /** Whether an attempt under way may be expected to succeed: no other has failed since it was last up. */
+    /** True if a connection attempt is expected to succeed: none has failed since the connection was last up. */
     private volatile boolean hopeful = true;
 
     private volatile long askedNanos = System.nanoTime();
@@ -75,15 +74,15 @@ final class RpcPeer {
 
     private @Nullable FrameWriter writer;
     private final LongObjectHashMap<RpcCall> pending = new LongObjectHashMap<>();
-    /** Calls that wait for the connection, or for room in its socket. */
+    /** Calls that wait for the connection, or for space in its socket. */
     private final ArrayDeque<RpcCall> held = new ArrayDeque<>();
     private long lastCallId;
     private int failures;
-    /** What an older version does not take, sent last on this connection and not answered yet. */
+    /** The last unanswered request on this connection that exceeds the frame limit of older releases. */
     private @Nullable RpcCall large;
     /**
-     * Such a connection was lost, and when: nothing that large is sent for a while, because everybody else's messages
-     * are lost with it.
+     * Set, with the time, when a connection is lost after such a request. Requests of that size are then refused for a
+     * while, because each lost connection also loses the messages of all other groups.
      */
     private volatile boolean tooLarge;
 
@@ -113,14 +112,15 @@ final class RpcPeer {
         return outbox.waitingBytes();
     }
 
-    /** Any thread: connected, and there is room for another request. */
+    /** Any thread: returns whether the peer is connected and can accept another request. */
     boolean isReady() {
         return state == State.UP && !isFull();
     }
 
     /**
-     * Any thread: ready, or a first attempt to connect is under way, so that a request is worth sending: it is kept
-     * until the attempt has succeeded or failed. Starts such an attempt where there is no connection. Never waits.
+     * Any thread: returns whether a request is worth sending, because the peer is ready or a first connection attempt
+     * is in progress. In that case the request is queued until the attempt succeeds or fails. Starts an attempt if
+     * there is no connection. Never blocks.
      */
     boolean ask() {
         askedNanos = System.nanoTime();
@@ -144,7 +144,7 @@ final class RpcPeer {
         send(call, 0);
     }
 
-    /** @param gatherNanos how long it may wait for others, see {@link SpareFollowers}, or until one may not */
+    /** @param gatherNanos the maximum batching delay, which an urgent request cuts short; see {@link SpareFollowers} */
     void send(RpcCall call, long gatherNanos) throws RemotingException {
         askedNanos = System.nanoTime();
         if (call.frameBytes() - Frames.LENGTH_BYTES > frameMaxBytes()) {
@@ -156,7 +156,8 @@ final class RpcPeer {
         }
         if (isFull()) {
             rpc.stats().refused.increment();
-            throw new RemotingException("connection to " + endpoint + " is busy: too much is outstanding");
+            throw new RemotingException(
+                    "connection to " + endpoint + " is busy: too many outstanding requests or bytes");
         }
         outstanding.incrementAndGet();
         boolean first = outbox.add(call);
@@ -177,7 +178,7 @@ final class RpcPeer {
         return tooLarge && System.nanoTime() - tooLargeNanos < FORGET_NANOS ? Math.min(max, OLD_FRAME_MAX_BYTES) : max;
     }
 
-    /** The loop has ended between the check and the note for it: others may have relied on this note. */
+    /** Fails the queued calls when the loop has stopped after the state check; they may rely on this wakeup. */
     private void dropAfter(RpcCall refused) {
         for (Outgoing next = outbox.takeAll(); next != null; next = next.next) {
             RpcCall call = (RpcCall) next;
@@ -195,7 +196,7 @@ final class RpcPeer {
                 || (current != null && !current.isWritable());
     }
 
-    /** Takes what other threads have left and sends it, in one flush. */
+    /** Sends the requests that other threads have queued, in one flush. */
     private void drain() {
         Outgoing next = outbox.takeAll();
         if (state == State.IDLE && next != null) {
@@ -213,7 +214,7 @@ final class RpcPeer {
         }
     }
 
-    /** Writes the held calls that the socket has room for, and continues when it has more. */
+    /** Writes the held calls that fit in the socket, and continues when it has drained. */
     private void flush(FrameWriter out) {
         while (!held.isEmpty() && !out.isCongested()) {
             write(held.removeFirst(), out);
@@ -257,7 +258,7 @@ final class RpcPeer {
         }
     }
 
-    /** Loop: the call has timed out. */
+    /** On the loop: the call has timed out. */
     void forget(RpcCall call) {
         rpc.stats().timeouts.increment();
         if (call.callId == 0) {
@@ -283,7 +284,7 @@ final class RpcPeer {
         rpc.connector().connect(this);
     }
 
-    /** Loop: the connection stands and the peer has proved who it is. */
+    /** On the loop: the connection is established and the peer is authenticated. */
     void onUp(Channel newChannel) {
         if (state != State.CONNECTING) {
             var _ = newChannel.close();
@@ -302,9 +303,9 @@ final class RpcPeer {
     }
 
     /**
-     * Loop: the attempt has failed or a connection is gone.
+     * On the loop: the connection attempt has failed, or the connection is lost.
      *
-     * @param closed the connection, null if there has been none yet
+     * @param closed the connection, or null if none was established
      */
     void onDown(@Nullable Channel closed, @Nullable Throwable cause) {
         boolean wasUp = state == State.UP;
@@ -312,9 +313,8 @@ final class RpcPeer {
             return;
         }
         if (large != null && wasUp) {
-            LOG.error("raft connection to {} is lost after a message of more than 64 MB: an entry of the log is"
-                    + " too large for that node, as long as it runs"
-                    + " an older version or has too little memory", endpoint);
+            LOG.error("raft connection to {} lost after a message of more than 64 MB: a log entry is too large for"
+                    + " that node, which runs an older release or has too little memory", endpoint);
             tooLargeNanos = System.nanoTime();
             tooLarge = true;
         }
@@ -323,7 +323,7 @@ final class RpcPeer {
         failures++;
         state = State.WAITING;
         if (wasUp || failures == 1) {
-            LOG.warn("raft connection to {} {}: {}", endpoint, wasUp ? "is lost" : "cannot be made", reason(cause));
+            LOG.warn("raft connection to {} {}: {}", endpoint, wasUp ? "lost" : "failed", reason(cause));
         }
         failAll();
         RpcTimes times = rpc.config().times();
@@ -343,12 +343,12 @@ final class RpcPeer {
         }
     }
 
-    /** Any thread: closes the connection; the next request makes a new one. */
+    /** Any thread: closes the connection; the next request opens a new one. */
     void disconnect() {
         loop.execute(() -> close(State.IDLE));
     }
 
-    /** Loop: closes for good, or until asked for again. */
+    /** On the loop: closes the connection, permanently or until the next request. */
     private void close(State after) {
         if (state == State.CLOSED) {
             return;
@@ -359,7 +359,7 @@ final class RpcPeer {
         failAll();
     }
 
-    /** Any thread: closes for good and fails what is pending. */
+    /** Any thread: closes the peer permanently and fails the pending calls. */
     void shutdown() {
         loop.execute(() -> {
             close(State.CLOSED);
@@ -384,11 +384,11 @@ final class RpcPeer {
         outstanding.addAndGet(-failed.size());
         failed.forEach(wheel::remove);
         for (RpcCall call : failed) {
-            call.complete(null, new RemotingException("connection to " + endpoint + " is lost"));
+            call.complete(null, new RemotingException("connection to " + endpoint + " lost"));
         }
     }
 
-    /** Loop: a reply or an error has arrived. The reply of a call that has timed out is dropped. */
+    /** On the loop: a reply or an error has arrived. The reply of a call that has timed out is dropped. */
     void onReply(byte kind, long callId, int typeCode, ByteBuf in, int bodyBytes) {
         RpcCall call = pending.get(callId);
         if (call == null) {
@@ -400,7 +400,7 @@ final class RpcPeer {
         if (kind == Frames.ERROR) {
             String text = in.readCharSequence(bodyBytes, StandardCharsets.UTF_8).toString();
             finish(call);
-            call.complete(null, new RemotingException(endpoint + " answered: " + text));
+            call.complete(null, new RemotingException(endpoint + " replied with an error: " + text));
             return;
         }
         MessageType type = MessageType.ofCode(typeCode);
@@ -417,7 +417,7 @@ final class RpcPeer {
         call.complete(reply, null);
     }
 
-    /** Loop: the answer to a question for confirmation. */
+    /** On the loop: the reply to a confirmation request has arrived. */
     void onReadIndexReply(long callId, boolean yes) {
         RpcCall call = pending.get(callId);
         if (call != null) {

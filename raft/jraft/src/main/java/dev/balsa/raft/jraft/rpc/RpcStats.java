@@ -17,17 +17,17 @@ public final class RpcStats {
         return handled.sum();
     }
 
-    /** Requests that failed at once because too much was outstanding. */
+    /** Requests that failed immediately because too many requests or bytes were outstanding. */
     public long requestsRefused() {
         return refused.sum();
     }
 
-    /** Requests without a reply in time. */
+    /** Requests that timed out. */
     public long requestsTimedOut() {
         return timeouts.sum();
     }
 
-    /** Outgoing connections that came up. */
+    /** Outgoing connections that were established. */
     public long connectionsMade() {
         return connects.sum();
     }

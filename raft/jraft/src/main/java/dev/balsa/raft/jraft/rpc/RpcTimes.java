@@ -1,18 +1,18 @@
 package dev.balsa.raft.jraft.rpc;
 
 /**
- * Waiting times of the transport. Immutable.
+ * The timeouts of the transport. Immutable.
  *
- * @param connectTimeoutMillis for TCP, TLS and handshake together, on either side
- * @param reconnectMinMillis pause after a first failed attempt; it doubles
- * @param reconnectMaxMillis up to this
- * @param silenceMaxMillis a connection on which nothing arrives for so long, although it was pinged, is closed. This
- *     is what ends a connection through a network that swallows packets; TCP alone would take minutes
+ * @param connectTimeoutMillis for TCP, TLS and the handshake together, on either side
+ * @param reconnectMinMillis the delay after a first failed attempt; it doubles with each failure
+ * @param reconnectMaxMillis the maximum of that delay
+ * @param silenceMaxMillis a connection that receives nothing for this long, despite pings, is closed. This detects a
+ *     network that drops all packets, for which TCP alone would take minutes
  */
 public record RpcTimes(int connectTimeoutMillis, int reconnectMinMillis, int reconnectMaxMillis, int silenceMaxMillis) {
     public static final RpcTimes DEFAULT = new RpcTimes(1000, 25, 500, 3000);
 
-    /** @throws IllegalArgumentException if a time is not positive or the least pause is longer than the greatest */
+    /** @throws IllegalArgumentException if a time is not positive or the minimum delay exceeds the maximum */
     public RpcTimes {
         if (connectTimeoutMillis < 1 || reconnectMinMillis < 1 || silenceMaxMillis < 4) {
             throw new IllegalArgumentException("times must be positive, silenceMaxMillis at least 4");

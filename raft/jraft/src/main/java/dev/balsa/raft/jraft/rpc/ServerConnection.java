@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One accepted connection: handshake, then requests to the processors and replies back. Owned by the channel's loop;
- * {@link #reply} and JRaft's attributes may be used by any thread.
+ * An accepted connection: the handshake, then requests to the processors and their replies. Owned by the channel's
+ * loop; {@link #reply} and JRaft's attributes may be used by any thread.
  *
- * <p>Requests of one connection are taken in the order in which they were sent, and those handled on the loop are also
- * finished in it. A connection whose peer does not read its replies is not read from either.
+ * <p>The requests of a connection are dispatched in the order in which they were sent, and those handled on the loop
+ * also finish in that order. Reading is paused while the peer does not read its replies (back-pressure).
  */
 final class ServerConnection extends FrameDecoder implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
-    /** The client pings a silent connection, so that much silence means that it is gone. */
+    /** The client pings an idle connection, so this many idle periods mean that it is gone. */
     private static final int SILENCES = 3;
 
     private final NettyRpcServer server;
@@ -75,7 +75,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
 
     private void giveUp() {
         if (!open && channel.isActive()) {
-            LOG.warn("raft: {} did not introduce itself in time, connection closed", remoteAddress);
+            LOG.warn("raft: handshake timeout for {}, connection closed", remoteAddress);
             close();
         }
     }
@@ -97,7 +97,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         } else if (kind == Frames.PROOF && greeted) {
             handshake.onProof(in, bodyBytes);
             if (!config.admits().test(channel.remoteAddress())) {
-                throw new CorruptedFrameException("the peer's secret is no valid credential: set cluster-secret");
+                throw new CorruptedFrameException("the peer's secret is not a valid credential: set cluster-secret");
             }
             open = true;
             admit(config.limits().frameMaxBytes());
@@ -145,7 +145,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
 
     private void onConfirm(long callId, ByteBuf in, int bodyBytes) {
         if (bodyBytes < Long.BYTES) {
-            throw new CorruptedFrameException("a question for confirmation without a term");
+            throw new CorruptedFrameException("confirmation request without a term");
         }
         long term = in.readLong();
         String group = in.readCharSequence(bodyBytes - Long.BYTES, StandardCharsets.UTF_8).toString();
@@ -162,7 +162,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         }
     }
 
-    /** Any thread: sends a reply with the next flush. Dropped if the connection is gone. */
+    /** Any thread: sends a reply with the next flush, or drops it if the connection is closed. */
     void reply(Exchange exchange) {
         if (!channel.isActive()) {
             return;
@@ -175,7 +175,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         try {
             outbox.announce(channel.eventLoop(), drain);
         } catch (RejectedExecutionException e) {
-            LOG.debug("raft: the loop has ended, and with it the connection from {}", remoteAddress, e);
+            LOG.debug("raft: the event loop has stopped, dropping replies to {}", remoteAddress, e);
         }
     }
 
@@ -217,7 +217,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
         if (receivedSinceLastCall()) {
             scheduleCheck();
         } else {
-            LOG.warn("raft: nothing heard from {}, connection closed", remoteAddress);
+            LOG.warn("raft: idle timeout, no data received from {}, connection closed", remoteAddress);
             close();
         }
     }
@@ -232,11 +232,12 @@ final class ServerConnection extends FrameDecoder implements Connection {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable thrown) {
         Throwable root = rootOf(thrown);
         if (root instanceof CorruptedFrameException) {
-            LOG.warn("raft client {} broke the protocol, connection closed: {}", remoteAddress, root.getMessage());
+            LOG.warn("protocol error from raft client {}, connection closed: {}", remoteAddress, root.getMessage());
         } else if (root instanceof NotSslRecordException) {
-            LOG.warn("raft client {} speaks in the clear and this side takes TLS only", remoteAddress);
+            LOG.warn("TLS handshake with raft client {} failed: it uses plaintext, but this node requires TLS",
+                    remoteAddress);
         } else if (root instanceof IOException && channel.pipeline().get(SslHandler.class) == null) {
-            LOG.info("raft connection from {} is lost: {}", remoteAddress, root.getMessage());
+            LOG.info("raft connection from {} lost: {}", remoteAddress, root.getMessage());
         } else {
             LOG.warn("raft connection from {} failed: {}", remoteAddress, root.toString());
         }

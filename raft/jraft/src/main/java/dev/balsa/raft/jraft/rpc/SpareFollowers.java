@@ -5,28 +5,28 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /*
- * An entry is committed when a majority has it. Whoever answers after that has paid for a message, two wake-ups and an
- * fdatasync that nobody waited for. So under load the entries for such a follower gather, and leave together:
+ * An entry is committed when a majority has it. A follower that responds after that has spent a message, two wakeups
+ * and an fdatasync that no commit waited for. Under load, the entries for such a follower are therefore batched:
  *
  *     follower that commits    1   2   3   4   5   6   7   8   9
  *     spare follower           1               2 3 4 5         6 7 8 9
  *
- * Nobody is appointed. A follower is spare when several of its answers in a row came behind the commit. It ceases to be
- * when a commit had to wait for it, because the other one stands still or the leader's disk does; and after a while in
- * any case, because it may be the nearer one by now.
+ * The role is not assigned. A follower becomes spare when several consecutive responses arrive after the commit. It
+ * stops being spare when a commit has to wait for it, because the other follower or the leader's disk has stalled. The
+ * role also expires after a while, because the follower may have become the faster one.
  */
 
-/** Says how long a leader's entries for a follower may wait for more. Thread-safe by its monitor. */
+/** Decides how long a leader may delay a follower's entries to batch them. Thread-safe by its monitor. */
 final class SpareFollowers {
     static final int LATE_ANSWERS = 4;
     static final int SPARE_ANSWERS = 1_000;
-    /** Entries gather for so many round trips, so a slow moment of the others costs no more than that. */
+    /** The batching delay in round trips, which bounds the cost of a brief stall of the other members. */
     static final int ROUND_TRIPS = 4;
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int AVERAGED = 16;
 
     private final Map<Object, Follower> followers = new WeakHashMap<>();
-    /** Of entries that did not wait, on average. */
+    /** The average round-trip time of entries that were not delayed. */
     private long roundTripNanos;
 
     private static final class Follower {
@@ -35,7 +35,7 @@ final class SpareFollowers {
         long sentNanos;
     }
 
-    /** Entries are sent now; returns how many nanoseconds they may wait. After a pause nothing would gather. */
+    /** Called when entries are sent; returns their maximum delay in nanoseconds. It is 0 after an idle period. */
     synchronized long gatherNanos(Object follower, long nowNanos) {
         Follower one = followers.computeIfAbsent(follower, _ -> new Follower());
         long gather = Math.min(GATHER_NANOS_MAX, ROUND_TRIPS * roundTripNanos);
@@ -45,11 +45,11 @@ final class SpareFollowers {
     }
 
     /**
-     * A follower has answered entries.
+     * Records a follower's response to entries.
      *
-     * @param nanos since they were sent
-     * @param gathered whether they were allowed to wait
-     * @param awaited whether they were not committed yet
+     * @param nanos the time since they were sent
+     * @param gathered whether they could be delayed for batching
+     * @param awaited whether they were still uncommitted
      */
     synchronized void answered(Object follower, long nanos, boolean gathered, boolean awaited) {
         Follower one = followers.computeIfAbsent(follower, _ -> new Follower());
@@ -57,7 +57,7 @@ final class SpareFollowers {
             roundTripNanos += (Math.min(nanos, GATHER_NANOS_MAX) - roundTripNanos) / AVERAGED;
         }
         if (one.spareAnswers > 0) {
-            // The newest of those that left together may win the race by chance.
+            // The newest entry of a batch may win the race by chance.
             boolean missed = awaited && (!gathered || nanos > Math.min(GATHER_NANOS_MAX, 2 * roundTripNanos));
             one.spareAnswers = missed ? 0 : one.spareAnswers - 1;
         } else if (awaited) {

@@ -1,17 +1,17 @@
 package dev.balsa.raft.jraft.rpc;
 
 /**
- * Says for leaders of other processes in which term the replicas of this one are. Thread-safe; called on loops, so it
- * must not wait.
+ * Reports the terms of this process's replicas to remote leaders. Thread-safe; called on event loops, so it must not
+ * block.
  *
- * <p>What a yes proves: a replica writes its term down before it votes in it, and terms never fall. So a replica that
- * is in term T has not voted for a leader of a later term yet. When a majority, the leader of term T included, says so
- * at moments after a read has arrived, no later leader had been elected when the read came, and nobody else had
- * acknowledged anything since (Raft's ReadIndex; Ongaro's dissertation, 6.4). A heartbeat's answer says the same, at
- * the price of JRaft's whole way through replicator, locks and threads.
+ * <p>A confirmation suffices for ReadIndex (Raft thesis, section 6.4). A replica persists a term before it votes in it,
+ * and terms never decrease, so a replica in term T has not voted for a leader of a later term. If a majority, including
+ * the leader of term T, confirms T after a read has arrived, then no later leader had been elected when the read
+ * arrived, and no other leader had acknowledged a newer write. A heartbeat response proves the same, but takes JRaft's
+ * full path through replicator, locks and threads.
  */
 @FunctionalInterface
 public interface TermSource {
-    /** Whether the replica of that group here is open and in exactly this term. */
+    /** Returns whether the local replica of that group is open and in exactly this term. */
     boolean isTerm(String group, long term);
 }

@@ -5,12 +5,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deadlines of the calls of one event loop. Owned by that loop.
+ * A hashed timing wheel for the call timeouts of one event loop. Owned by that loop.
  *
- * <p>A call is linked into the bucket of its deadline's tick: adding and removing costs a few pointers, and nearly
- * every call is removed long before it is due. A deadline further away than one turn of the wheel stays in its bucket
- * for more turns. The loop is not woken for every tick but for the first bucket that holds a call; as calls of one
- * kind have one timeout, that is about once a timeout, and not at all while nothing is pending.
+ * <p>A call is linked into the bucket of its deadline's tick. Adding and removing update a few pointers, and nearly
+ * every call is removed long before it is due. A deadline more than one revolution away stays in its bucket for several
+ * revolutions. The loop is woken only for the first non-empty bucket, not for every tick. Since calls of one kind share
+ * a timeout, that is about once per timeout, and never while no call is pending.
  */
 final class TimeoutWheel {
     static final int TICK_MILLIS = 10;
@@ -29,7 +29,7 @@ final class TimeoutWheel {
         this.loop = loop;
     }
 
-    /** Starts the call's time: it is told {@link RpcCall#timeOut} once its deadline has passed. */
+    /** Starts the call's timer; {@link RpcCall#timeOut} is called once its deadline has passed. */
     void add(RpcCall call) {
         long tick = Math.max((call.deadlineNanos - startNanos) / TICK_NANOS, lastTick + 1);
         int index = (int) (tick & (BUCKETS - 1));
@@ -46,7 +46,7 @@ final class TimeoutWheel {
         }
     }
 
-    /** Ends the call's time. Does nothing if the call is not in the wheel. */
+    /** Cancels the call's timer. Does nothing if the call is not in the wheel. */
     void remove(RpcCall call) {
         int index = call.bucket;
         if (index < 0) {
@@ -76,13 +76,13 @@ final class TimeoutWheel {
 
     private void wake(long tick) {
         if (tick != wakeTick) {
-            // An earlier wake-up has taken this one's place.
+            // An earlier wakeup has superseded this one.
             return;
         }
         wakeTick = Long.MAX_VALUE;
         long nowNanos = System.nanoTime();
         long nowTick = (nowNanos - startNanos) / TICK_NANOS;
-        // Only ticks that are over: what is in their buckets is due, or belongs to a later turn.
+        // Process only elapsed ticks: the calls in their buckets are due, or belong to a later revolution.
         long from = Math.max(lastTick + 1, nowTick - BUCKETS);
         lastTick = nowTick - 1;
         for (long each = from; each < nowTick; each++) {
@@ -96,7 +96,7 @@ final class TimeoutWheel {
     }
 
     private void expire(int index, long nowNanos) {
-        // A callback may add or end calls, also in this bucket: start over after each, calls that are not due are few.
+        // A callback may add or remove calls in this bucket, so restart after each one. Few calls are not due.
         RpcCall call = buckets[index];
         while (call != null) {
             RpcCall after = call.later;

@@ -21,9 +21,9 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/** Epoll where the native library is there, else NIO; and the options of every Raft socket. Stateless. */
+/** Selects epoll if its native library is available, otherwise NIO, and sets Raft's socket options. Stateless. */
 final class Transports {
-    /** A read takes up to this much at once: an AppendEntries of ordinary size arrives in one or two. */
+    /** The maximum size of one read; a typical AppendEntries arrives in one or two reads. */
     private static final int READ_MAX_BYTES = 256 << 10;
 
     private Transports() {}
@@ -41,7 +41,7 @@ final class Transports {
         return isEpoll(loops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** Whether sockets of this transport run on these loops. */
+    /** Returns whether this transport's sockets can run on these loops. */
     static boolean areUsable(EventLoopGroup loops) {
         return isEpoll(loops) || loops instanceof IoEventLoopGroup io && io.isCompatible(NioIoHandle.class);
     }
@@ -50,7 +50,7 @@ final class Transports {
         return loops instanceof IoEventLoopGroup io && io.isCompatible(EpollIoHandle.class);
     }
 
-    /** Options of a connected socket. */
+    /** Sets the options of a connected socket. */
     static <B extends AbstractBootstrap<B, C>, C extends Channel> B tune(B bootstrap, RpcConfig config) {
         return bootstrap
                 .option(ChannelOption.TCP_NODELAY, true)

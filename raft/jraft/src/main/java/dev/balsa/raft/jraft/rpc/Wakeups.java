@@ -3,8 +3,9 @@ package dev.balsa.raft.jraft.rpc;
 import java.util.ArrayDeque;
 
 /**
- * Lets a thread that has work of several groups for another wake it once, when all of it is there. Woken for the first
- * piece, the other would pay a message or an fdatasync for that one alone. Each thread has its own.
+ * Coalesces wakeups: a thread that queues work of several groups for another thread wakes it once, after all the work
+ * is queued. If woken for the first item, the other thread would spend a message or an fdatasync on that item alone.
+ * Each thread has its own instance.
  */
 public final class Wakeups implements AutoCloseable {
     private static final ThreadLocal<Wakeups> OWN = ThreadLocal.withInitial(Wakeups::new);
@@ -14,7 +15,7 @@ public final class Wakeups implements AutoCloseable {
 
     private Wakeups() {}
 
-    /** Keeps this thread's wake-ups back until {@link #close}. Meanwhile it must not wait for those it wakes. */
+    /** Defers this thread's wakeups until {@link #close}. Meanwhile it must not wait for the threads that it wakes. */
     public static Wakeups hold() {
         Wakeups own = OWN.get();
         own.held = true;
@@ -22,8 +23,8 @@ public final class Wakeups implements AutoCloseable {
     }
 
     /**
-     * Runs {@code wakeup} now, or once at the end of this thread's hold. The thread may hang before that, so other
-     * threads must not leave their own wake-ups to this one.
+     * Runs {@code wakeup} immediately, or once at the end of this thread's hold. The thread may hang before then, so
+     * other threads must not rely on it for their own wakeups.
      */
     public static void wake(Runnable wakeup) {
         Wakeups own = OWN.get();

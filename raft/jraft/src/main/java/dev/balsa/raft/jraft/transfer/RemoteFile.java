@@ -93,7 +93,7 @@ public final class RemoteFile {
                 return;
             }
             if (count < chunk.count()) {
-                // The leader's rate limit has shortened it.
+                // The leader's rate limit has shortened the chunk.
                 inFlight.addFirst(request(file, chunk.offset() + count, chunk.count() - count));
             }
         }
@@ -113,7 +113,7 @@ public final class RemoteFile {
             try {
                 return chunk.response().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException stillOnItsWay) {
-                // Looks at the cancellation again.
+                // Check for cancellation again.
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TransferException failure && failure.permanent) {
                     throw failure;

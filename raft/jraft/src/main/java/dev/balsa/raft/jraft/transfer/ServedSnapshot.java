@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot whose files followers can download. JRaft's own file reader grows its buffer in steps of 1 KiB, which
- * takes quadratic time in the size of a request; this one reads a request at once. Thread-safe.
+ * takes quadratic time in the size of a request; this one serves a request with a single read. Thread-safe.
  */
 public final class ServedSnapshot extends SnapshotReader {
     private static final Logger LOG = LoggerFactory.getLogger(ServedSnapshot.class);
@@ -31,7 +31,7 @@ public final class ServedSnapshot extends SnapshotReader {
     private final Endpoint address;
     private final @Nullable SnapshotThrottle throttle;
     private final RaftOptions options;
-    /** The number under which the files are served; 0 until a follower needs them. */
+    /** The id under which the files are served; 0 until a follower needs them. */
     private long readerId;
 
     public ServedSnapshot(SnapshotReader local, Endpoint address, @Nullable SnapshotThrottle throttle,
@@ -52,7 +52,7 @@ public final class ServedSnapshot extends SnapshotReader {
                     throw new IOException("its metadata is missing");
                 }
             } catch (IOException e) {
-                LOG.error("the snapshot in {} cannot be sent", getPath(), e);
+                LOG.error("cannot send the snapshot in {}", getPath(), e);
                 return null;
             }
             var files = new ChunkReader(getPath(), throttle);
