@@ -6,11 +6,11 @@ import dev.balsa.proxy.acl.LinkLogin;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Decides with which secret this node opens links, and which Raft peers it admits. Thread-safe. */
+/** Chooses the secret with which this node opens links, and the Raft peers that it admits. Thread-safe. */
 final class ClusterCredentials {
     private final NodeConfig config;
     private final NodeView.Identity identity;
-    /** Null until the users are known. */
+    /** Null until the users have been loaded. */
     private volatile @Nullable LinkLogin linkLogin;
 
     ClusterCredentials(NodeConfig config, NodeView.Identity identity) {
@@ -27,7 +27,7 @@ final class ClusterCredentials {
         return login == null || identity.map().nodes().size() > 1 ? config.clusterSecret() : login.standaloneSecret();
     }
 
-    /** A Raft peer can write anything, so knowing the secret counts only as long as it does for a link. */
+    /** A Raft peer can write anything, so the secret alone admits it only while the secret is also valid for links. */
     boolean admitsRaftPeer(SocketAddress peer) {
         LinkLogin login = linkLogin;
         return (login == null ? identity.map().nodes().size() > 1 || !config.value("cluster-secret").isEmpty()

@@ -14,8 +14,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * CLUSTER MEET, by which redis-cli adds a node: a server alone without keys becomes a member of the cluster that it is
- * to meet. For that it ends, and begins anew in the same process. Thread-safe.
+ * Implements CLUSTER MEET, which redis-cli uses to add a node: an empty standalone server joins the cluster at the
+ * given address. To do so, the node shuts down and restarts within the same process. Thread-safe.
  */
 final class ClusterMeet {
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -27,7 +27,7 @@ final class ClusterMeet {
 
     /**
      * @param ask sends a command to a cluster address
-     * @param join ends this node, and has it join whoever is at that address
+     * @param join stops this node and makes it join the cluster at that address
      */
     ClusterMeet(NodeView node, ReplicaRegistry groups, BiFunction<String, Args, CompletableFuture<byte[]>> ask,
             Consumer<String> join) {
@@ -61,13 +61,14 @@ final class ClusterMeet {
         requireEmpty(node.map().nodes().size() == 1 && node.config().members().isEmpty());
         byte[] map = get(ask.apply(address, InternalCommand.MAP.args()));
         if (map[0] != '$') {
-            throw new IOException("no cluster takes this node at " + address + " ("
-                    + new String(map, StandardCharsets.ISO_8859_1).strip() + "): it must be a node's cluster-port");
+            throw new IOException("cannot join a cluster at " + address + " ("
+                    + new String(map, StandardCharsets.ISO_8859_1).strip() + "): the address must be a node's"
+                    + " cluster-port");
         }
         boolean joins = false;
         try {
             for (Replica group : groups) {
-                // What was not answered by now never will be: no acknowledged write is lost.
+                // Writes that are unanswered at this point are never answered, so no acknowledged write is lost.
                 get(group.pauseWrites());
                 requireEmpty(get(group.between(ClusterMeet::isEmpty)));
             }
@@ -92,8 +93,8 @@ final class ClusterMeet {
     private void requireEmpty(boolean is) {
         if (!is) {
             ClusterMap.Node self = node.map().node(node.nodeId());
-            throw new IllegalStateException("this node has data or other members. Send CLUSTER MEET to the new one, or"
-                    + " start that with an empty directory: balsa node --join "
+            throw new IllegalStateException("this node has data or is already in a cluster. Send CLUSTER MEET to the"
+                    + " new node, or start the new node in an empty directory with: balsa node --join "
                     + (self == null ? "HOST:PORT" : self.clusterAddress()));
         }
     }

@@ -41,17 +41,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server that starts for the first time on the directory of a Redis takes its data over, as redis-server would: every
- * key goes through the log like a client's SET, before the ports open. Owned by the main thread.
+ * Imports the data when a server first starts in a Redis data directory, as redis-server would load it. Every key goes
+ * through the log like a client's SET, before the ports open. Owned by the main thread.
  *
- * <p>A start that is killed meanwhile leaves a file behind that says so, and the next start empties the groups and
- * imports again from the beginning: nobody else has written yet.
+ * <p>An interrupted import leaves a marker file. The next start then empties the groups and repeats the import, which
+ * is safe because no client has written yet.
  */
 final class FirstStart {
     private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
     private static final String MARKER = "importing";
     private static final int IN_FLIGHT_MAX_BYTES = 4 << 20;
-    /** What a key takes on its way, beside its bytes and its value's. */
+    /** The overhead of a key in flight, in addition to the bytes of key and value. */
     private static final int KEY_BYTES = 256;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -63,7 +63,7 @@ final class FirstStart {
     private long keys;
     private final Pace pace = new Pace();
 
-    /** @param stopped whether a group has failed, so that no more replies come */
+    /** @param stopped whether a group has failed, so that no more replies will arrive */
     FirstStart(ReplicaRegistry groups, BooleanSupplier stopped) {
         this.groups = groups;
         this.stopped = stopped;
@@ -71,11 +71,11 @@ final class FirstStart {
     }
 
     /**
-     * Reads what is to be imported into the node's directory: a Redis has left it there, and no start before this one
-     * got to its end; null: nothing. Comes before the groups make their directories, so what cannot be taken over
-     * changes nothing.
+     * Reads the Redis files in the node's directory, unless an earlier start has completed. Returns null if there is
+     * nothing to import. Runs before the groups create their directories, so unusable data leaves the directory
+     * unchanged.
      *
-     * @throws ConfigException if it cannot: the message says what to do
+     * @throws ConfigException if the data cannot be imported; the message gives the remedy
      */
     static @Nullable Staging begin(NodeConfig config) throws IOException {
         Path directory = config.dir();
@@ -86,8 +86,8 @@ final class FirstStart {
         }
         Staging staging = read(config);
         if (staging == null && interrupted) {
-            throw new ConfigException("an earlier start was interrupted while it imported the data of a Redis, which is"
-                    + " not there any more: put it back, or remove everything else in " + directory);
+            throw new ConfigException("an earlier import of Redis data was interrupted, and the Redis files are"
+                    + " missing: restore them, or remove everything else in " + directory);
         }
         if (staging != null && !interrupted) {
             Files.createFile(marker);
@@ -104,14 +104,15 @@ final class FirstStart {
             if (data == null) {
                 return null;
             }
-            LOG.info("first start: reading {}, which a Redis has left here", data);
-            data.passedOver().forEach(path -> LOG.info("first start: {} is not read, {}", path, data.isAppendOnly()
-                    ? "because the appendonly file counts" : "because the configuration says 'appendonly no'"));
+            LOG.info("first start: reading Redis data from {}", data);
+            data.passedOver().forEach(path -> LOG.info("first start: ignoring {}, {}", path, data.isAppendOnly()
+                    ? "because the append-only file takes precedence"
+                            : "because 'appendonly no' is configured"));
             Staging staging = Staging.load(data, new ImportLogger());
             staging.fitsInto(config.databases());
             return staging;
         } catch (IOException e) {
-            throw new ConfigException("the data that a Redis has left here cannot be taken over: " + e.getMessage());
+            throw new ConfigException("cannot import the Redis data in the data directory: " + e.getMessage());
         }
     }
 
@@ -129,13 +130,13 @@ final class FirstStart {
         }
     }
 
-    /** They are older than the data, and would win over the dump if Redis came back. */
+    /** The AOF files are older than the data, but Redis would prefer them to the dump after a rollback. */
     private static void warnOfUnusedAof(NodeConfig config) {
         for (String name : List.of(config.value("appenddirname"), config.value("appendfilename"))) {
             Path file = config.dir().resolve(name);
             if (!name.isEmpty() && Files.exists(file)) {
-                LOG.warn("{} is not read: Balsa has a log of its own. A redis-server with 'appendonly yes' would load "
-                        + "it and not the newer {}: move it away before you go back to Redis", file,
+                LOG.warn("ignoring {}: Balsa uses its own log. A redis-server with 'appendonly yes' would load it"
+                        + " instead of the newer {}: move it away before you roll back to Redis", file,
                         config.dbFileName());
             }
         }
@@ -153,7 +154,7 @@ final class FirstStart {
         end(config.dir());
     }
 
-    /** The import is complete: from now on the directory's own log counts. */
+    /** Marks the import as complete. From here on, the Raft log is authoritative. */
     private static void end(Path directory) throws IOException {
         Files.delete(directory.resolve(MARKER));
         syncDirectory(directory);
@@ -163,7 +164,7 @@ final class FirstStart {
     private void write(Staging staging) throws IOException {
         long start = System.nanoTime();
         long total = staging.keys();
-        LOG.info("first start: writing to the log: {} keys", total);
+        LOG.info("first start: writing {} keys to the log", total);
         try {
             groups.forEach(group -> submit(group, 0, Args.of("FLUSHALL")));
             staging.libraries().forEach(this::putLibrary);
@@ -176,7 +177,7 @@ final class FirstStart {
                 String.format(Locale.ROOT, "%.1f", (System.nanoTime() - start) / 1e9));
     }
 
-    /** Every group has all functions. */
+    /** Loads a library into every group, because each group has all functions. */
     private void putLibrary(byte[] code) {
         Args args = Args.of(ascii("FUNCTION"), ascii("LOAD"), ascii("REPLACE"), code);
         groups.forEach(group -> submit(group, 0, args));
@@ -196,7 +197,7 @@ final class FirstStart {
         }
     }
 
-    /** Nobody reads yet, so nobody sees half of it. */
+    /** Writes a large key in pieces. No client can read yet, so none sees a partial value. */
     private void putPieces(Replica group, int database, byte[] key, EntryView entry) {
         try {
             KeyPieces.make(entry, key, (commands, _) -> {
@@ -243,7 +244,7 @@ final class FirstStart {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Waits until so much less is on its way. A failure of any key before ends everything. */
+    /** Waits until {@code bytes} fit in the in-flight window. The failure of any earlier key aborts the import. */
     private void take(int bytes) {
         try {
             boolean taken = false;
@@ -261,7 +262,7 @@ final class FirstStart {
         }
     }
 
-    /** A line every few seconds says that it goes on. */
+    /** Limits progress messages to one every few seconds. */
     private static final class Pace {
         private long toldNanos = System.nanoTime();
 

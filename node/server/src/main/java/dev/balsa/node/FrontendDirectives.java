@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which directives the frontend acts on: their values at the start, and what CONFIG SET makes of them. Stateless. */
+/** Applies the frontend's directives, at startup and on CONFIG SET. Stateless. */
 final class FrontendDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(FrontendDirectives.class);
 
     private static final long REQUEST_BYTES_MAX = 4L << 30;
-    /** Of an array in Java. */
+    /** The maximum length of a Java array. */
     private static final long BULK_BYTES_MAX = Integer.MAX_VALUE - 64;
 
     private FrontendDirectives() {}
@@ -35,7 +35,8 @@ final class FrontendDirectives {
                 .debugAccess(DebugAccess.valueOf(config.debugCommand().toUpperCase(Locale.ROOT)));
         frontend.follow(settings);
         if (!frontend.protectedMode() && !Bind.isLoopback(config.bind()) && config.requirepass().isEmpty()) {
-            LOG.warn("everybody who reaches {} is served: protected-mode is no and the default user has no password",
+            LOG.warn("any client that can reach {} is accepted without authentication: protected-mode is no and the"
+                    + " default user has no password",
                     config.value("bind"));
         }
         frontend.aclFile(config.aclFile());
@@ -66,7 +67,7 @@ final class FrontendDirectives {
                 bytes -> frontend.requestLimits(
                         frontend.requestLimits().withBulkMaxBytes((int) Math.min(bytes, BULK_BYTES_MAX))));
         if (config.given().contains("client-query-buffer-limit")) {
-            // Else it follows from the longest argument.
+            // Otherwise the limit is derived from proto-max-bulk-len.
             frontend.requestLimits(frontend.requestLimits()
                     .withRequestMaxBytes(
                             Math.min(Long.parseLong(settings.value("client-query-buffer-limit")), REQUEST_BYTES_MAX)));
@@ -78,14 +79,14 @@ final class FrontendDirectives {
         return frontend;
     }
 
-    /** A part of {@code maxmemory} is none while that has no limit, as with Redis. */
+    /** As in Redis, a percentage of {@code maxmemory} means no limit while {@code maxmemory} is 0. */
     private static @Nullable String clientsMemory(FrontendSettings frontend, UnaryOperator<String> values) {
         frontend.clientsMaxBytes(BytesOrPercent.of(values.apply("maxmemory-clients"),
                 Long.parseLong(values.apply("maxmemory"))));
         return null;
     }
 
-    /** Now, and whenever CONFIG SET changes it. */
+    /** Calls the setter now, and whenever CONFIG SET changes the directive. */
     private static void number(Settings settings, String directive, LongConsumer setter) {
         settings.onChange(directive, value -> {
             setter.accept(Long.parseLong(value));
@@ -93,7 +94,7 @@ final class FrontendDirectives {
         });
     }
 
-    /** @param value the classes one after the other: {@code normal hard soft seconds slave … pubsub …} */
+    /** @param value the classes in sequence: {@code normal hard soft seconds slave … pubsub …} */
     private static void outputLimit(FrontendSettings frontend, String value) {
         String[] words = value.split(" ", -1);
         for (int i = 0; i + 3 < words.length; i += 4) {

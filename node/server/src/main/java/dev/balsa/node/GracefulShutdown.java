@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 final class GracefulShutdown {
     private static final int PAUSE_MILLIS = 50;
-    /** What one attempt to hand over takes at most: a member that does not answer must not take all the time. */
+    /** The timeout of one leadership transfer, so that an unresponsive member cannot use up the whole time. */
     private static final int ATTEMPT_MILLIS = 3_000;
 
     /** A client that does not read its last replies must not delay a restart. */
@@ -26,7 +26,7 @@ final class GracefulShutdown {
     private long deadlineNanos;
 
     /**
-     * @param handOver makes one attempt to have others lead everything that is led here
+     * @param handOver makes one attempt to transfer all of this node's leaderships
      * @param closePorts stops accepting connections
      */
     GracefulShutdown(ReplicaRegistry groups, Supplier<CompletableFuture<Boolean>> handOver, ClientRegistry clients,
@@ -44,7 +44,7 @@ final class GracefulShutdown {
                 long timeout = Math.min(leftMillis(), ATTEMPT_MILLIS);
                 var _ = handOver.get().completeOnTimeout(false, timeout, TimeUnit.MILLISECONDS).join();
             } catch (CompletionException e) {
-                // As one that was not taken: it is tried again.
+                // Retried, like a rejected transfer.
             }
             if (hasSuccessor()) {
                 Thread.sleep(PAUSE_MILLIS);
@@ -58,7 +58,7 @@ final class GracefulShutdown {
         }
     }
 
-    /** Whether a group is led here that another member could lead. */
+    /** Returns whether this node leads a group that another member could lead. */
     private boolean hasSuccessor() {
         return groups.stream().anyMatch(group -> group.isLeader()
                 && group.raft().status().followers().stream().anyMatch(follower -> follower.alive()));

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the slot groups ask of this node: much of it changes with CONFIG SET, and counts at once. Thread-safe. */
+/** This node's {@link GroupEnvironment}. Many of its settings change immediately with CONFIG SET. Thread-safe. */
 final class GroupSettings implements GroupEnvironment {
-    /** Of {@code list-max-listpack-size}: what is less means the same. */
+    /** The lowest distinct value of {@code list-max-listpack-size}; lower values are equivalent. */
     private static final int LIST_SIZE_LEAST = -5;
-    /** What a node without keys is taken to need. */
+    /** The memory use assumed for a node without keys. */
     private static final long EMPTY_BYTES = 1024;
 
     private final NodeView.Identity identity;
@@ -36,7 +36,7 @@ final class GroupSettings implements GroupEnvironment {
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
     private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
 
-    /** @param groups of this node; they come and go */
+    /** @param groups this node's replicas, which may change at any time */
     GroupSettings(Settings settings, NodeView.Identity identity, ReplicaRegistry groups,
             KeyspaceNotifications notifications) {
         this.identity = identity;
@@ -56,7 +56,7 @@ final class GroupSettings implements GroupEnvironment {
         followShared(settings);
     }
 
-    /** What a leader has every replica know. */
+    /** Tracks the eviction settings and the limits that a leader replicates. */
     private void followShared(Settings settings) {
         for (String name : EvictionSettings.DIRECTIVES) {
             settings.onChange(name, value -> {
@@ -81,12 +81,12 @@ final class GroupSettings implements GroupEnvironment {
         }
     }
 
-    /** Whether an entry is on the disk before it counts as written. */
+    /** Returns whether an entry is synced to disk before it counts as written. */
     boolean syncsEachBatch() {
         return syncEachBatch;
     }
 
-    /** How long the log may become until a snapshot is written. */
+    /** Returns the log size that triggers a snapshot. */
     long snapshotLogBytes() {
         return snapshotLogBytes.getAsLong();
     }
@@ -148,7 +148,7 @@ final class GroupSettings implements GroupEnvironment {
     }
 
     private long overHeapShareBytes() {
-        // Each write asks, and far from the limit a figure that is a little behind will do.
+        // This runs for each write. Far from the limit, a slightly stale value is sufficient.
         boolean near = heapBytes(false) > HeapShare.MAX_BYTES / 4 * 3;
         return near ? heapBytes(true) - HeapShare.MAX_BYTES : 0;
     }
@@ -166,7 +166,7 @@ final class GroupSettings implements GroupEnvironment {
         if (max == 0) {
             return 0;
         }
-        // Without keys, too: maxmemory 1 refuses every write.
+        // The base amount makes maxmemory 1 reject every write, even without keys.
         long needed = EMPTY_BYTES;
         for (Replica group : groups) {
             needed += group.neededBytes();

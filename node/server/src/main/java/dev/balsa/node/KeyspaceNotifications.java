@@ -23,8 +23,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes events of keys as {@code notify-keyspace-events} says, and what scripts publish; tells clients that track,
- * answers what scripts ask, and notes what they were denied. Thread-safe.
+ * Publishes keyspace events according to {@code notify-keyspace-events}, and the messages of scripts. It also sends
+ * invalidations to tracking clients, answers scripts' queries about the node, and records their ACL denials.
+ * Thread-safe.
  */
 final class KeyspaceNotifications implements ApplyListener, KeyEventSink, MessageSink {
     private static final String NOT_FROM_SCRIPT = "ERR This Redis command is not allowed from script";
@@ -39,7 +40,7 @@ final class KeyspaceNotifications implements ApplyListener, KeyEventSink, Messag
     private volatile @Nullable Frontend frontend;
     private volatile @Nullable Backend administration;
 
-    /** Whose clients are told, and who answers what scripts ask about the node. */
+    /** Sets the frontend whose clients are notified, and the backend that answers scripts' queries about the node. */
     void serve(Frontend to, Backend answering) {
         administration = answering;
         frontend = to;
@@ -129,7 +130,7 @@ final class KeyspaceNotifications implements ApplyListener, KeyEventSink, Messag
         invalidations.send();
     }
 
-    /** @param setting letters of classes, {@code A} for most of them, {@code K} and {@code E} for the channels */
+    /** @param setting the event class letters, {@code A} for most classes, {@code K} and {@code E} for the channels */
     void publish(String setting, Channels to) {
         channels = to;
         String spelled = setting.replace("A", ALL);
@@ -138,7 +139,7 @@ final class KeyspaceNotifications implements ApplyListener, KeyEventSink, Messag
         classes = spelled;
     }
 
-    /** A message that a script publishes. */
+    /** Publishes a message from a script. */
     @Override
     public void publish(boolean shard, byte[] channel, byte[] message) {
         Channels to = channels;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group for {@link LeaderBalancer}. Only its leader asks for more than who leads. */
+/** Adapts a group to {@link LeaderBalancer}. On a follower, the balancer queries only the role. */
 record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPolicy> policy)
         implements LeaderBalancer.Led {
     @Override
@@ -22,7 +22,7 @@ record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPol
         }
         String first = address(map.node(PreferredLeaders.of(map, row, policy.get())));
         if (!hasToLeave()) {
-            // With one group there is nothing to spread.
+            // With one group there is nothing to balance.
             boolean spreads = map.groups().size() > 1 && policy.get().balance() != PlacementPolicy.Balance.OFF;
             return spreads || isDesired() ? first : "";
         }
@@ -35,7 +35,7 @@ record LedGroup(Replica group, NodeView.Identity identity, Supplier<PlacementPol
         return node == null || node.id().equals(identity.nodeId()) ? "" : node.raftAddress();
     }
 
-    /** It is to lead nothing, or is no longer to have this group. */
+    /** Returns whether this node is drained or is no longer assigned to this group. */
     private boolean hasToLeave() {
         ClusterMap.Group row = identity.map().group(group.id());
         return policy.get().drained().contains(identity.nodeId())

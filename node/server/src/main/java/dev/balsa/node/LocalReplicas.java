@@ -54,10 +54,10 @@ final class LocalReplicas implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Opens nothing yet.
+     * Does not open any replica.
      *
      * @param groups receives the replicas that serve
-     * @param shared what all groups of the process share
+     * @param shared the services that all groups of the process share
      */
     LocalReplicas(NodeConfig config, NodeView.Identity identity, InitialMap initialMap, GroupSettings settings,
             EventLoopGroup loops, JRaftHost raft, Replica.Surroundings shared, ReplicaRegistry groups) {
@@ -80,12 +80,12 @@ final class LocalReplicas implements AutoCloseable {
         }
     }
 
-    /** Opens those that the map has. Comes before everything else. */
+    /** Opens the replicas that the map assigns to this node. Must be called first. */
     void start() {
         ClusterMap map = identity.map();
         for (ClusterMap.Group group : map.groups()) {
             boolean initial = map.epoch() == 1 && !initialMap.isLost(group.id());
-            // It may still count as a member where it is no longer to be one.
+            // The node may still be a Raft member of a group that the map no longer assigns to it.
             if (isMember(group) || Files.isDirectory(config.dir().resolve(Replica.name(group.id())))) {
                 groups.add(open(group, addresses(map, id -> initial || isOther(group, id))));
             }
@@ -100,7 +100,7 @@ final class LocalReplicas implements AutoCloseable {
         return !node.equals(self.id()) && group.members().contains(node);
     }
 
-    /** The nodes' ids by their addresses. */
+    /** Returns the node IDs by Raft address. */
     static Map<String, String> ids(ClusterMap map) {
         return map.nodes().stream()
                 .collect(Collectors.toMap(ClusterMap.Node::raftAddress, ClusterMap.Node::id, (id, _) -> id));
@@ -110,7 +110,9 @@ final class LocalReplicas implements AutoCloseable {
         return map.nodes().stream().filter(node -> ids.test(node.id())).map(ClusterMap.Node::raftAddress).toList();
     }
 
-    /** @param initialMembers or, without this node among them, those who have the group's data already */
+    /**
+     * @param initialMembers the initial members or, if this node is not listed, the members that already have the data
+     */
     private Replica open(ClusterMap.Group group, List<String> initialMembers) {
         String name = Replica.name(group.id());
         RaftConfig raftConfig = new RaftConfig(
@@ -143,7 +145,7 @@ final class LocalReplicas implements AutoCloseable {
                 config.rdbCompression());
     }
 
-    // -- groups that come and go ------------------------------------------------------------------------------------
+    // -- adding and removing groups ---------------------------------------------------------------------------------
 
     /** Returns the controller that opens and closes replicas as the map and the spec change. */
     Controller controller(MetadataStore metadata, RemoteGroups remote) {
@@ -163,19 +165,19 @@ final class LocalReplicas implements AutoCloseable {
         };
     }
 
-    /** Whether others are to have it in place of this node. */
+    /** Returns whether the map assigns the group to other nodes instead of this one. */
     private boolean isSurplus(Replica group) {
         ClusterMap map = identity.map();
         ClusterMap.Group row = map.group(group.id());
         return row != null && !isMember(row) && map.node(self.id()) != null;
     }
 
-    /** Closes those whose groups go on without this node. */
+    /** Closes and deletes the replicas of groups that have removed this node. */
     private void leave(RemoteGroups remote) throws IOException, InterruptedException {
         for (Replica group : groups.stream().filter(this::isSurplus).toList()) {
             int id = group.id();
             if (!remote.counts(id)) {
-                LOG.info("group {} is on other nodes now", id);
+                LOG.info("group {} has moved to other nodes, removing the local replica", id);
                 groups.remove(group);
                 group.end();
                 Directories.remove(config.dir().resolve(Replica.name(id)));
@@ -194,11 +196,11 @@ final class LocalReplicas implements AutoCloseable {
                 Replica known = bootstrapping.remove(group.id());
                 Replica opened = known != null ? known : open(group, addresses(map, id -> isOther(group, id)));
                 groups.add(opened);
-                LOG.info("group {} serves from now on", group.id());
+                LOG.info("group {} is now serving on this node", group.id());
             }
         }
         spec.bootstrapping().forEach((id, initialMembers) -> {
-            // With fewer of them the list would be another one.
+            // Without all of them, this node would bootstrap with a different member list.
             boolean complete = initialMembers.stream().allMatch(node -> map.node(node) != null);
             if (complete && map.group(id) == null && !bootstrapping.containsKey(id)
                     && initialMembers.contains(self.id())) {
@@ -211,19 +213,19 @@ final class LocalReplicas implements AutoCloseable {
         leave(remote);
     }
 
-    /** Groups that are neither in the map nor about to be have no slots, and never will have any. */
+    /** Removes the groups that are neither in the map nor bootstrapping. They have no slots and never will. */
     private void end(ClusterMap map, ClusterSpec spec) throws IOException {
         ClusterMap kept = StartMap.kept(config.dir());
         if (kept == null ? map.epoch() > 1 : kept.epoch() < map.epoch()) {
-            // A start would miss the directory of a group that stands there.
-            throw new IOException("the newest map is not written down yet");
+            // A restart with the old map would miss the directory of a group that it lists.
+            throw new IOException("the latest cluster map has not been saved yet");
         }
         Predicate<Integer> needed = id -> map.group(id) != null || spec.bootstrapping().containsKey(id);
         List<Replica> ended = new ArrayList<>(bootstrapping.values());
         groups.forEach(ended::add);
         ended.removeIf(group -> needed.test(group.id()));
         for (Replica group : ended) {
-            LOG.info("group {} has ended", group.id());
+            LOG.info("group {} was removed from the cluster", group.id());
             bootstrapping.remove(group.id());
             groups.remove(group);
             group.end();

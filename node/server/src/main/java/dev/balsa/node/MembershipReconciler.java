@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MembershipReconciler implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
-    /** Longer than any election. A node without a leader for so long may have been removed while it was down. */
+    /** Longer than any election. A node that has no leader for this long may have been removed while it was down. */
     private static final int ROUNDS_WITHOUT_LEADER = 10;
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
@@ -48,17 +48,17 @@ final class MembershipReconciler implements Controller {
     private int alone;
 
     /**
-     * What lies outside.
+     * The callbacks into the rest of the node.
      *
      * @param ask sends a command to a cluster address
-     * @param left called when this node is needed no longer
+     * @param left called when this node has left the cluster
      */
     record Others(BiFunction<String, Args, CompletableFuture<byte[]>> ask, Runnable left) {}
 
     /**
-     * Begins to follow.
+     * Starts watching the cluster map.
      *
-     * @param directory keeps the map for the next start
+     * @param directory the directory in which the map is saved for the next start
      */
     MembershipReconciler(NodeView.Identity identity, ReplicaRegistry groups, MetadataStore metadata, Path directory,
             Executor background,
@@ -84,7 +84,7 @@ final class MembershipReconciler implements Controller {
 
     private void take(ClusterMap map) {
         LeaderTable leaders = identity.leaders();
-        // While the log is replayed, older ones come by.
+        // A log replay also delivers older maps.
         if (map.epoch() > leaders.map().epoch()) {
             LOG.info("cluster map {}: {} nodes", map.epoch(), map.nodes().size());
             leaders.take(map);
@@ -99,7 +99,7 @@ final class MembershipReconciler implements Controller {
         }
     }
 
-    /** Ids by address. */
+    /** Returns the desired members of a group, as node IDs by Raft address. */
     private static Map<String, String> desired(ClusterMap map, Replica group) {
         ClusterMap.Group row = map.group(group.id());
         return row == null ? Map.of() : map.nodes().stream()
@@ -111,14 +111,14 @@ final class MembershipReconciler implements Controller {
         try {
             StartMap.keep(directory, map);
         } catch (IOException e) {
-            LOG.warn("the map cannot be written to {}: {}", directory, e.getMessage());
+            LOG.warn("cannot save the cluster map in {}: {}", directory, e.getMessage());
         }
     }
 
     @Override
     public List<Step> reconcile(long nowMillis) {
         ClusterMap map = identity.map();
-        // A group that this node is leaving may have stopped sending to it.
+        // A group that this node is leaving may have stopped replicating to it.
         boolean led = groups.stream().allMatch(group -> group.raft().leadership().leader() != null
                 || map.node(identity.nodeId()) != null && !desired(map, group).containsValue(identity.nodeId()));
         alone = led ? 0 : alone + 1;
@@ -147,7 +147,7 @@ final class MembershipReconciler implements Controller {
         return DONE;
     }
 
-    /** This node has other ports, or another address, than the map says. */
+    /** Updates the map if it lists a different address or different ports for this node. */
     private CompletableFuture<?> publishOwnAddress() {
         ClusterMap map = shared;
         ClusterMap.Node line = map == null ? null : map.node(self.id());
@@ -155,7 +155,7 @@ final class MembershipReconciler implements Controller {
         return map != null && line != null && !line.equals(self) && leader != null ? enter(map, leader) : DONE;
     }
 
-    /** Has this node's line written into the map, unless the map has changed. */
+    /** Writes this node's entry into the map, unless the map has changed (compare-and-set). */
     private CompletableFuture<byte[]> enter(ClusterMap map, ClusterMap.Node leader) {
         return others.ask.apply(leader.clusterAddress(), InternalCommand.GROUP.args(0,
                 InternalCommand.SET_MAP.words(ClusterMapCodec.encode(map.with(self).next()))));
@@ -174,7 +174,7 @@ final class MembershipReconciler implements Controller {
         return others.ask.apply(asked.clusterAddress(), InternalCommand.MAP.args()).thenCompose(reply -> {
             ClusterMap heard = RespReply.parse(reply) instanceof RespReply.Bulk bulk
                     ? ClusterMapCodec.decode(bulk.bytes()) : ClusterMap.EMPTY;
-            // Another cluster may be there by now.
+            // The address may belong to a different cluster by now.
             boolean known = heard.node(asked.id()) != null;
             if (known && heard.node(self.id()) == null && isNew()) {
                 return enter(heard, asked);
@@ -186,7 +186,7 @@ final class MembershipReconciler implements Controller {
         });
     }
 
-    /** Whether no replica here was ever a member. */
+    /** Returns whether no local replica has ever been a member of its group. */
     private boolean isNew() {
         return groups.stream().allMatch(group -> group.raft().status().role().equals("waiting"));
     }
@@ -206,7 +206,7 @@ final class MembershipReconciler implements Controller {
             }
         }
         if (!needed) {
-            LOG.info("this node has left its cluster and stops; what is in {} is not needed any more", directory);
+            LOG.info("this node has left its cluster and is stopping; the data in {} is no longer needed", directory);
             others.left.run();
         }
         return step;

@@ -34,7 +34,7 @@ public final class Node implements AutoCloseable {
         closers.push(closer);
     }
 
-    /** Registers what runs as soon as the node is asked to stop. */
+    /** Registers a listener that runs as soon as the node is asked to stop. */
     void onStop(Runnable listener) {
         stopListeners.add(listener);
     }
@@ -53,7 +53,7 @@ public final class Node implements AutoCloseable {
         return stopped.isDone();
     }
 
-    /** @param now without transferring leadership first */
+    /** @param now true to stop without transferring leadership first */
     void stop(boolean now) {
         stopListeners.forEach(Runnable::run);
         long millis = stopMillis() - CLOSING_MILLIS;
@@ -89,9 +89,9 @@ public final class Node implements AutoCloseable {
         return TimeUnit.SECONDS.toMillis(stopSeconds.getAsLong());
     }
 
-    /** Ends the process at once because a replica cannot continue. Its supervisor restarts it. */
+    /** Ends the process immediately because a replica cannot continue. Its supervisor restarts it. */
     void fail(Throwable cause) {
-        LOG.error("this node cannot go on and stops", cause);
+        LOG.error("stopping this node after a fatal error", cause);
         stopped.complete(1);
     }
 

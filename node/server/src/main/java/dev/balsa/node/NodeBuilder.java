@@ -218,10 +218,10 @@ final class NodeBuilder {
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
         if (identity.level().isUnfinalized()) {
-            LOG.warn("what is new in this version is not used: {}",
+            LOG.warn("new features are disabled: {}",
                     ClusterVersion.unfinalizedReason(identity.level().number()));
         }
-        // The first version does not know the journal, and would not open the logs after a crash.
+        // The first release does not know the journal, and could not open the logs after a crash.
         if (identity.level().number() > ClusterVersion.FIRST) {
             host.shareLog(config.dir());
         }
@@ -244,7 +244,7 @@ final class NodeBuilder {
         try {
             initialMap.keep();
         } catch (IOException e) {
-            LOG.warn("the map cannot be written to {}: {}", config.dir(), e.getMessage());
+            LOG.warn("cannot save the cluster map in {}: {}", config.dir(), e.getMessage());
         }
     }
 

@@ -28,8 +28,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as the fronts of a node see it: its own replicas first, the other nodes through their cluster ports.
- * Thread-safe.
+ * The cluster as a node's frontend sees it: local replicas are preferred, and other nodes are reached through their
+ * cluster ports. Thread-safe.
  */
 final class NodeClusterView implements ClusterView, LeaderSource {
     private final String nodeId;
@@ -42,8 +42,8 @@ final class NodeClusterView implements ClusterView, LeaderSource {
     private final Map<Integer, Backend> remote = new ConcurrentHashMap<>();
 
     /**
-     * @param local the replica of a group in this process
-     * @param loop any, for what this process asks by itself
+     * @param local returns the local replica of a group
+     * @param loop any event loop, for requests that this process originates
      */
     NodeClusterView(NodeView.Identity identity, IntFunction<@Nullable Backend> local, UpstreamSettings links,
             Settings settings, EventLoop loop) {
@@ -110,7 +110,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         return leader == null ? "" : leader.clusterAddress();
     }
 
-    /** Who leads the groups that have no replica here. Replicas hear of a new leader first. */
+    /** Returns the tracker for groups without a local replica. Local replicas learn their leaders from Raft. */
     RemoteGroups elsewhere() {
         return elsewhere;
     }
@@ -130,7 +130,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         elsewhere.wanted(group, address);
     }
 
-    /** Asks another node, see {@link Upstreams#ask}. */
+    /** Sends a query to another node; see {@link Upstreams#ask}. */
     CompletableFuture<byte[]> ask(EventLoop loop, String address, Args question) {
         return upstreams.ask(loop, address, question);
     }
@@ -151,7 +151,7 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         atNodes.answer(request, args, map(), commands);
     }
 
-    /** Cluster addresses of the other nodes. */
+    /** Returns the cluster addresses of the other nodes. */
     List<String> others() {
         return leaders.map().nodes().stream()
                 .filter(node -> !node.id().equals(nodeId) && node.clusterPort() != 0)

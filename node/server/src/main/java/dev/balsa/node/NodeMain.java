@@ -13,7 +13,7 @@ public final class NodeMain {
     private NodeMain() {}
 
     /**
-     * Runs a node until it is told to stop (SHUTDOWN, SIGTERM).
+     * Runs a node until it is stopped (SHUTDOWN, SIGTERM).
      *
      * @return the process's exit status
      */
@@ -22,10 +22,10 @@ public final class NodeMain {
     }
 
     /**
-     * As {@link #run(NodeConfig)}.
+     * Like {@link #run(NodeConfig)}, with callbacks.
      *
      * @param serving called when the ports are open
-     * @param joins hears, when it ends for that, where the cluster is that it is to join without its data
+     * @param joins receives the cluster's address if the node stops in order to join that cluster without its data
      */
     public static int run(NodeConfig config, Runnable serving, Consumer<String> joins) throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
@@ -48,21 +48,21 @@ public final class NodeMain {
         }
     }
 
-    /** Else it keeps what the node has had in memory for as long as the process lives. */
+    /** Removes the hook, which would otherwise keep the node's memory reachable for the life of the process. */
     private static void forget(Thread hook) {
         try {
             boolean _ = Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {
-            // It runs by now, or is about to.
+            // The JVM is shutting down, so the hook is running or about to run.
         }
     }
 
-    /** Whatever holds up a node that has failed must not hold up its end: the others wait for it to lead. */
+    /** Halts a failed node that hangs while closing, because the other members may still regard it as their leader. */
     private static void haltUnlessClosed(CountDownLatch closed, int status) {
         Thread.ofPlatform().daemon().name("balsa-halt").start(() -> {
             try {
                 if (!closed.await(FAILED_CLOSE_MAX_SECONDS, TimeUnit.SECONDS)) {
-                    System.err.println("the node has failed and does not close, the process ends");
+                    System.err.println("the node has failed and did not close in time; halting the process");
                     Runtime.getRuntime().halt(status);
                 }
             } catch (InterruptedException e) {
@@ -77,7 +77,7 @@ public final class NodeMain {
             long millis = node.stopMillis() + TimeUnit.SECONDS.toMillis(CLOSE_MAX_SECONDS);
             if (!closed.await(millis, TimeUnit.MILLISECONDS)) {
                 System.err.println("the node did not close within " + millis / 1000 + " s");
-                // Whatever the process was told to end with: this was no clean stop.
+                // Overrides the requested exit status, because this was not a clean stop.
                 Runtime.getRuntime().halt(1);
             }
         } catch (InterruptedException e) {

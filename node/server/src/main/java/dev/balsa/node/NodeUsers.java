@@ -25,11 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a node has its users from: first its configuration, then what it knew when it ran last ({@code users} in its
- * directory), then the state of the metadata group. Stateless.
+ * Loads a node's ACL users, in increasing precedence: from the configuration, from the {@code users} file that the last
+ * run saved in the data directory, and from the state of the metadata group. Stateless.
  *
- * <p>The file is there so that a node which was started, and whose log has not been replayed yet, does not go by its
- * configuration again.
+ * <p>The file prevents a restarted node from falling back to its configuration until its log has been replayed.
  */
 final class NodeUsers {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUsers.class);
@@ -37,7 +36,11 @@ final class NodeUsers {
 
     private NodeUsers() {}
 
-    /** Comes before the ports open. @throws ConfigFile.ConfigException if the configured users are no good */
+    /**
+     * Loads the users. Must be called before the ports open.
+     *
+     * @throws ConfigFile.ConfigException if the configured users are invalid
+     */
     static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
@@ -56,8 +59,8 @@ final class NodeUsers {
                     + " default user without one. Give that user a password there");
         }
         if (config.members().size() > 1 && config.clusterSecret().isEmpty()) {
-            users.unsafe("users need cluster-secret, the same on every node: without it anybody who reaches a cluster"
-                    + " port could pass for a node. Set it and start the nodes again");
+            users.unsafe("users need cluster-secret, the same on every node: without it, any client that reaches a"
+                    + " cluster port could impersonate a node. Set it and restart the nodes");
         }
         Definition configured = users.definition();
         Path file = config.dir().resolve(FILE);
@@ -66,31 +69,31 @@ final class NodeUsers {
         }
         if (config.clusterPort() != 0 && !users.links().isSecretValid()) {
             LOG.warn("proxies and new nodes cannot log in: cluster-secret is not set, and the default user does not"
-                    + " have all rights with requirepass. Set cluster-secret");
+                    + " have full ACL permissions with requirepass. Set cluster-secret");
         }
         AtomicBoolean warned = new AtomicBoolean(warn(config, configured, users));
         metadata.watch(ClusterMetadata::users, SharedUsers::version, shared -> {
             changed(users, shared, file);
-            // Once: during the replay, if the node was stopped right after the change, or when users are changed.
+            // Warns once: during the replay if the node stopped right after the change, or else when users change.
             if (!warned.get()) {
                 warned.set(warn(config, configured, users));
             }
         });
     }
 
-    /** Says which configured users do not count. @return whether there are any */
+    /** Warns about configured users that are overridden, and returns whether there are any. */
     private static boolean warn(NodeConfig config, Definition configured, Users users) {
         List<String> others = overruled(config, configured, users.definition());
         if (!others.isEmpty()) {
-            LOG.warn("The configuration says something else about {} than what is in force, and it does NOT COUNT: "
-                    + "since the first change by ACL the cluster keeps its users itself. An old password is good, "
-                    + "a new one is not: change it by 'ACL SETUSER {} resetpass >PASSWORD'",
+            LOG.warn("the configuration of {} differs from the ACL in force and is IGNORED: since the first ACL"
+                    + " change, the cluster stores its own users. The old password is still valid and a newly"
+                    + " configured one is not: change it with 'ACL SETUSER {} resetpass >PASSWORD'",
                     String.join(", ", others), others.getFirst());
         }
         return !others.isEmpty();
     }
 
-    /** Users that requirepass, user lines or the aclfile define otherwise than they are now. */
+    /** Returns the users whose definition by requirepass, user lines or the aclfile differs from the one in force. */
     static List<String> overruled(NodeConfig config, Definition configured, Definition now) {
         boolean ofDefault = !config.requirepass().isEmpty() || !config.aclFile().isEmpty()
                 || config.users().stream().anyMatch(line -> line.values().getFirst().equals(User.DEFAULT));
@@ -104,7 +107,7 @@ final class NodeUsers {
     private static void configure(NodeConfig config, Frontend frontend) throws IOException {
         if (!config.aclFile().isEmpty() && !config.users().isEmpty()) {
             throw config.users().getFirst().error("users are defined here and in the aclfile "
-                    + config.aclFile() + ": one place is enough");
+                    + config.aclFile() + ": use only one of them");
         }
         boolean any = !config.users().isEmpty() || !config.aclFile().isEmpty();
         if (any && config.members().size() > 1 && config.clusterSecret().isEmpty()) {
@@ -137,7 +140,7 @@ final class NodeUsers {
             shared.rules().forEach((name, rules) -> lines.add(name + " " + rules));
             UserFile.write(file, lines);
         } catch (IOException e) {
-            LOG.warn("the users cannot be written to {}: {}", file, e.getMessage());
+            LOG.warn("cannot save the ACL users in {}: {}", file, e.getMessage());
         }
     }
 

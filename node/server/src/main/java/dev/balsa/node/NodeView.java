@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A node as its administration sees it. Thread-safe. */
+/** The view of a node that the administration commands use. Thread-safe. */
 final class NodeView implements NodeState {
     private final NodeConfig config;
     private final Identity identity;
@@ -45,7 +45,7 @@ final class NodeView implements NodeState {
     record Services(DumpFile dump, PsyncServer psync, BackupScheduler backups, Supplier<List<String>> migrations,
             LoadBalancer balancer) {}
 
-    /** @param shutdown ends the process; true: without handing over leadership first */
+    /** @param shutdown ends the process; if the argument is true, without transferring leadership first */
     NodeView(Identity identity, NodeConfig config, ReplicaRegistry groups, Services services,
             Supplier<Frontend> frontend,
             Consumer<Boolean> shutdown) {
@@ -98,7 +98,7 @@ final class NodeView implements NodeState {
         return groups.find(group).map(here -> here.load().counters()).orElse(GroupLoad.Counters.NONE);
     }
 
-    /** Who this node is, and among whom. */
+    /** The identity of this node and of its cluster. */
     record Identity(String nodeId, LeaderTable leaders, ClusterVersion level, FirstSlots firstSlots) {
         ClusterMap map() {
             return leaders.map();

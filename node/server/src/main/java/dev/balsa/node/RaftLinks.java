@@ -7,9 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import org.jspecify.annotations.Nullable;
 
-/** Raft by the certificates that the whole process uses. Immutable. */
+/** Provides TLS for Raft links, with the certificates of the process. Immutable. */
 record RaftLinks(TlsLinks links) implements RaftTls {
-    /** @param value of {@code tls-replication}. @return null for {@code no} */
+    /** Returns the TLS settings for this value of {@code tls-replication}, or null for {@code no}. */
     static @Nullable RaftLinks of(String value, Tls tls) {
         TlsLinks links = TlsLinks.of(value, tls);
         return links == null ? null : new RaftLinks(links);

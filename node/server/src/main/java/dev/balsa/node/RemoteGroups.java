@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the leaders and slots of the groups that have no replica on this node. Their members are polled in turn, and
- * at once when a leader is unknown or a slot has moved. Thread-safe.
+ * immediately when a leader is unknown or a slot has moved. Thread-safe.
  */
 final class RemoteGroups {
     private static final Args STATUS = InternalCommand.STATUS.args();
     private static final int HURRY_MILLIS = 50;
-    /** So many nodes are asked each second, however many there are. */
+    /** The number of nodes polled per second, regardless of the cluster size. */
     private static final int ASKED_IN_TURN = 8;
     private static final long NOT_YET = Long.MAX_VALUE;
     private static final int ANSWER_SECONDS = 5;
@@ -37,11 +37,11 @@ final class RemoteGroups {
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     private final EventLoop loop;
     private final Set<Integer> hurrying = ConcurrentHashMap.newKeySet();
-    /** Ids of the nodes whose answers are on their way. */
+    /** The IDs of the nodes with a pending query. */
     private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
     private volatile Map<Integer, List<String>> bootstrapping = Map.of();
     private int turn;
-    /** Where a leader has said that this node is no member, and how long its log was the next time. */
+    /** The groups whose leader has reported that this node is not a member, with its last index at the next poll. */
     private final Map<Integer, Said> without = new HashMap<>();
 
     private record Said(long term, long lastIndex) {}
@@ -51,13 +51,13 @@ final class RemoteGroups {
             EventLoop loop) {
         this.self = self;
         this.leaders = leaders;
-        // Not all ask the same nodes at the same time.
+        // Staggers the rotation, so that nodes do not all poll the same peers at the same time.
         this.turn = leaders.map().nodes().stream().map(ClusterMap.Node::id).toList().indexOf(self);
         this.ask = ask;
         this.loop = loop;
     }
 
-    /** The members of a group that has no replica here, else nobody; initial members count. */
+    /** Returns the members, or initial members, of a remote group; an empty list if this node is one of them. */
     private List<String> members(int group) {
         ClusterMap.Group row = leaders.map().group(group);
         List<String> members = row == null ? bootstrapping.getOrDefault(group, List.of()) : row.members();
@@ -71,7 +71,7 @@ final class RemoteGroups {
     /**
      * Called about once a second, by one thread.
      *
-     * @param initialMembers of the groups that are being bootstrapped
+     * @param initialMembers the members of the groups that are being bootstrapped
      */
     void tick(Map<Integer, List<String>> initialMembers) {
         bootstrapping = initialMembers;
@@ -99,7 +99,7 @@ final class RemoteGroups {
         ClusterMap.Node node = leaders.map().node(id);
         if (node != null && unanswered.add(id)) {
             var _ = ask.apply(node.clusterAddress(), LeaderUpdates.question(leaders))
-                    // An older version does not know the question.
+                    // An older release does not support this query.
                     .thenCompose(answer -> answer[0] == '-' ? ask.apply(node.clusterAddress(), STATUS)
                             : CompletableFuture.completedFuture(answer))
                     .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
@@ -113,13 +113,13 @@ final class RemoteGroups {
         for (NodeReport group : news.list("groups")) {
             int id = (int) group.number("id");
             if (group.text("role").equals("leader") && isRemote(id)) {
-                // One that was deposed and does not know it has a lower term than the next.
+                // A deposed leader that has not noticed yet has a lower term than its successor.
                 leaders.onLeader(id, group.number("term"), node.raftAddress());
             }
         }
     }
 
-    /** The node with that cluster address may know of slots that have moved. */
+    /** Polls the node at this cluster address, which may know of migrated slots. */
     void slotsDiffer(String address) {
         ClusterMap map = leaders.map();
         if (!Placement.hasAll(map, self)) {
@@ -128,9 +128,9 @@ final class RemoteGroups {
     }
 
     /**
-     * A group's leader is wanted.
+     * Requests a prompt lookup of a group's leader.
      *
-     * @param address of the one that is known, and does not lead any more; else empty
+     * @param address the address of a known leader that has turned out to be stale, or an empty string
      */
     void wanted(int group, String address) {
         if (!isRemote(group)) {
@@ -149,10 +149,11 @@ final class RemoteGroups {
     }
 
     /**
-     * Whether a group counts this node among its members. Blocks; it takes three calls at least until it does not: a
-     * leader says it as soon as it stands in its log, and it is so when that is committed.
+     * Returns whether this node is still a member of a group. Blocks. It takes at least three calls to return false,
+     * because a leader reports a new configuration when it is appended, but the removal is final only when it is
+     * committed.
      *
-     * @throws IOException if its leader does not answer
+     * @throws IOException if the group's leader does not respond
      */
     synchronized boolean counts(int group) throws IOException, InterruptedException {
         NodeReport now = leaderStatus(group);
@@ -166,7 +167,7 @@ final class RemoteGroups {
         Said said = without.get(group);
         long term = now.number("term");
         if (said == null || said.term != term) {
-            // What it said of its log may be older than what it said of its members.
+            // The log index in this report may be older than its member list.
             without.put(group, new Said(term, NOT_YET));
         } else if (said.lastIndex == NOT_YET) {
             without.put(group, new Said(term, now.number("last-index")));
@@ -176,7 +177,7 @@ final class RemoteGroups {
         return true;
     }
 
-    /** A group as its leader sees it; null if no node claims to lead it. */
+    /** Returns the leader's report on a group, or null if no node claims to lead it. */
     private @Nullable NodeReport leaderStatus(int group) throws IOException, InterruptedException {
         ClusterMap.Node leader = leaders.leader(group);
         if (leader == null || leader.id().equals(self)) {

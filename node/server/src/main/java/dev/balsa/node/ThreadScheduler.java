@@ -42,7 +42,7 @@ record ThreadScheduler(ThreadFactory threads) implements Scheduler {
         } catch (ExecutionException e) {
             throw new IOException(e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeoutMillis + " ms", e);
+            throw new IOException("timeout: no response within " + timeoutMillis + " ms", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The node process: configuration and the one place that knows all parts. */
+/** The node process: its life cycle, and the assembly of all its components. */
 @NullMarked
 package dev.balsa.node;
 

@@ -5,7 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import java.util.function.BiConsumer;
 
-/** The checks that a request passes before it is queued, in their order. The group's loop owns the instance. */
+/** Runs the admission checks, in order, before a request is queued. Owned by the group's event loop. */
 final class Admission {
     private final GroupContext group;
     private final FeatureGate features;

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what the log delivers over to the group's loop, in order, and what must run after it, such as a read that
- * waited for it ({@link #execute}). The loop's sockets get their turn in between: a replica that has fallen behind
- * still answers. Bounded: when the loop is behind by too many bytes (a replay after a restart), the log's thread waits.
- * Thread-safe: the log's thread and those that execute put, the loop takes.
+ * Passes committed entries from the Raft thread to the group's event loop, in order, together with tasks that must run
+ * after them, such as a read that waited for an entry ({@link #execute}). The loop serves its sockets between time
+ * slices, so a lagging replica stays responsive. The queue is bounded: when the loop is too many bytes behind (during
+ * the replay after a restart), the Raft thread blocks. Thread-safe: the Raft thread and callers of {@code execute} add
+ * tasks, and the loop runs them.
  */
 final class ApplyQueue implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyQueue.class);
@@ -26,18 +27,17 @@ final class ApplyQueue implements Executor {
     private static final int UNIT_BYTES = 256;
 
     /**
-     * So much is left for the loop's next turn without waking it for it: some hundred commands, a fraction of a
-     * millisecond.
+     * Bytes that may be queued without waking the loop: a few hundred commands, or a fraction of a millisecond of work.
      */
     private static final int LAZY_BYTES_MAX = 32 * 1024;
 
-    /** How long it waits there at most. */
+    /** The longest time that a lazily queued task waits. */
     private static final int LINGER_MILLIS = 20;
 
-    /** After so long the sockets get their turn; an entry is never divided. */
+    /** The loop serves its sockets after this much work. An entry is never split. */
     private static final long SLICE_NANOS = 2_000_000;
 
-    /** Longer than anything waits at a replica that keeps up. */
+    /** Longer than any task waits on a replica that keeps up. */
     private static final long BEHIND_NANOS = 250_000_000;
 
     private final EventLoop loop;
@@ -46,18 +46,18 @@ final class ApplyQueue implements Executor {
     private final int units;
     private final Queue<Work> works = new ConcurrentLinkedQueue<>();
     private final Runnable drain = this::drain;
-    /** Whether the loop is going to look at the queue. */
+    /** True if a drain task is scheduled on the loop. */
     private final AtomicBoolean announced = new AtomicBoolean();
-    /** Bytes put since the loop was woken last. Owned by the thread that puts lazily. */
+    /** Bytes queued since the loop was last woken. Owned by the thread that calls {@link #putLazily}. */
     private int lazyBytes;
-    /** Whether a timer of the loop will wake it. Set by the loop. */
+    /** True while the linger timer is set to wake the loop. Written by the loop. */
     private volatile boolean lingering;
-    /** Whether it is being drained now. Owned by the loop. */
+    /** True while the queue is being drained. Owned by the loop. */
     private boolean draining;
-    /** Whether something ran since that timer was set. Owned by the loop. */
+    /** True if a task has run since the linger timer was set. Owned by the loop. */
     private boolean ran;
 
-    /** @param units of room that it gives back when it has run */
+    /** @param units the permits to release after the task has run */
     private record Work(Runnable task, int units, long sinceNanos) {}
 
     ApplyQueue(EventLoop loop, long maxBytes, LongSupplier nanos) {
@@ -67,41 +67,40 @@ final class ApplyQueue implements Executor {
         this.room = new Semaphore(units);
     }
 
-    /** Runs {@code work} on the loop after everything put before; waits for room for {@code bytes} first. */
+    /** Runs {@code work} on the loop after all earlier tasks. Blocks until {@code bytes} fit in the queue. */
     void put(int bytes, Runnable work) {
         add(bytes, work);
         lazyBytes = 0;
         var _ = announce(true);
     }
 
-    /** Whether something has waited for long, as in a replay. */
+    /** Returns whether the oldest task has waited a long time, as happens during a replay. */
     boolean isBehind() {
         Work oldest = works.peek();
         return oldest != null && nanos.getAsLong() - oldest.sinceNanos > BEHIND_NANOS;
     }
 
-    /** Whether {@link #put} takes so many pieces of work with so many bytes in all without waiting. */
+    /** Returns whether {@link #put} would accept this many tasks and bytes without blocking. */
     boolean hasCapacity(int works, long bytes) {
         return room.availablePermits() >= works + bytes / UNIT_BYTES;
     }
 
     /**
-     * Runs {@code work} on the loop after everything put before; never waits for room.
+     * Runs {@code work} on the loop after all earlier tasks. Never blocks.
      *
-     * @throws RejectedExecutionException if the loop has ended
+     * @throws RejectedExecutionException if the loop has shut down
      */
     @Override
     public void execute(Runnable work) {
         works.add(new Work(work, 0, nanos.getAsLong()));
         if (!announce(true)) {
-            throw new RejectedExecutionException("the loop has ended");
+            throw new RejectedExecutionException("the event loop has shut down");
         }
     }
 
     /**
-     * As {@link #put}, for what nobody waits for: most of it does not wake the loop, but runs in the turn that
-     * something else begins, or that a timer of the loop begins every {@value #LINGER_MILLIS} ms while there is such
-     * work.
+     * Like {@link #put}, for entries that no client is waiting for. Most calls do not wake the loop. The task runs in
+     * the loop's next iteration, which a timer starts every {@value #LINGER_MILLIS} ms as long as such tasks arrive.
      */
     void putLazily(int bytes, Runnable work) {
         lazyBytes += bytes;
@@ -112,7 +111,7 @@ final class ApplyQueue implements Executor {
         }
         var _ = announce(wake);
         if (!wake && !lingering) {
-            // The timer has ended between the two, perhaps before it saw this.
+            // The timer stopped between the two checks and may have missed this task.
             var _ = announce(true);
         }
     }
@@ -126,9 +125,7 @@ final class ApplyQueue implements Executor {
         works.add(new Work(work, wanted, nanos.getAsLong()));
     }
 
-    /**
-     * Sees to it that the loop looks at the queue; {@code wake}: now, not only in its next turn. False if it has ended.
-     */
+    /** Schedules a drain, and wakes the loop if {@code wake} is set. Returns false if the loop has shut down. */
     private boolean announce(boolean wake) {
         try {
             if (announced.compareAndSet(false, true)) {
@@ -142,7 +139,7 @@ final class ApplyQueue implements Executor {
             }
             return true;
         } catch (RejectedExecutionException closed) {
-            // The process ends, and what is committed is applied after the next start.
+            // The process is shutting down. Committed entries are applied after the next start.
             for (Work work = works.poll(); work != null; work = works.poll()) {
                 room.release(work.units);
             }
@@ -154,7 +151,7 @@ final class ApplyQueue implements Executor {
 
     private void drain() {
         if (draining) {
-            // In the middle of a script: what is behind it waits for its end.
+            // Reentrant call from a running script: later tasks wait until the script ends.
             return;
         }
         draining = true;
@@ -178,7 +175,7 @@ final class ApplyQueue implements Executor {
             }
             run(work);
             if (nanos.getAsLong() - began > SLICE_NANOS) {
-                // What is scheduled runs in the loop's next turn, which begins with its sockets.
+                // A scheduled task runs in the loop's next iteration, after socket I/O.
                 var _ = loop.schedule(drain, 0, TimeUnit.NANOSECONDS);
                 return;
             }
@@ -189,8 +186,8 @@ final class ApplyQueue implements Executor {
         try {
             work.task.run();
         } catch (RuntimeException | Error failure) {
-            // Those behind it must run. An entry that fails ends the replica before it comes here.
-            LOG.error("a task of a group failed", failure);
+            // Later tasks must still run. A failing entry stops the replica before it gets here.
+            LOG.error("a task in a group's apply queue failed", failure);
         } finally {
             room.release(work.units);
         }

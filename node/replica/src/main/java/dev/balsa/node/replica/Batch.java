@@ -13,16 +13,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of many connections that go through the log as one entry, in the order in which they came:
+ * Commands from many connections that are replicated as one log entry, in arrival order:
  *
  * <pre>
  *   requests   [SET a] [GET a] [INCR b] [SET c]
- *   entry      [SET a]         [INCR b] [SET c]     what every replica applies
- *   reads              [GET a]                      ride along on the leader: they see the writes before them, and the
- *                                                   commit of the entry proves that the leader still led when they came
+ *   entry      [SET a]         [INCR b] [SET c]     applied by every replica
+ *   reads              [GET a]                      run only on the leader: they see the preceding writes, and the
+ *                                                   commit of the entry proves that it was the leader when they arrived
  * </pre>
  *
- * An entry without commands is a tick: it moves the log's time. Reused; owned by the group's loop.
+ * An entry without commands is a tick, which advances the log time. Instances are reused. Owned by the group's loop.
  */
 final class Batch {
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
@@ -31,7 +31,7 @@ final class Batch {
     private final RespWriter reads = new RespWriter(256);
     private final RespDecoder decoder = new RespDecoder(ANY_SIZE);
     private Request[] requests = new Request[64];
-    /** Where a read's text ends in {@link #reads}; -1 for a command of the entry. */
+    /** The end offset of each read in {@link #reads}, or -1 for a command that is in the entry. */
     private int[] readEnds = new int[64];
 
     private int size;
@@ -40,7 +40,7 @@ final class Batch {
     private LongWrites.@Nullable Write longWrite;
     private int longAt;
 
-    /** Batches to be used again: their arrays have grown to the load. */
+    /** A pool of batches, whose arrays have already grown to fit the load. */
     static final class Pool {
         private static final int KEPT_MAX = 16;
         private static final int KEPT_BYTES_MAX = 4 * 1024 * 1024;
@@ -79,7 +79,7 @@ final class Batch {
         requests[size++] = request;
     }
 
-    /** Adds the last word of a write whose bytes the log has already. At most one of them fits. */
+    /** Adds the final command of a long write whose parts are already in the log. A batch holds at most one. */
     void addLong(LongWrites.Write write) {
         longAt = size;
         addWrite(write.request, write.lastWord());
@@ -87,13 +87,13 @@ final class Batch {
         longWrite = write;
     }
 
-    /** Its commands are looked at under this version of the group's slots, or a later one. */
+    /** Records that the commands were checked against this version of the group's slots, or a later one. */
     Batch under(int slotsVersion) {
         entry.slotsVersion(slotsVersion);
         return this;
     }
 
-    /** Its commands have the effects of Redis 7.2 throughout. */
+    /** Marks all commands of the entry as having Redis 7.2 semantics. */
     void as72() {
         entry.as72();
     }
@@ -102,17 +102,17 @@ final class Batch {
         entry.level3();
     }
 
-    /** What request {@code i} has asked for; its entry has {@code words}. */
+    /** Returns the original arguments of request {@code i}, given its arguments {@code words} in the entry. */
     Args asked(int i, Args words) {
         return longWrite != null && i == longAt ? longWrite.args : words;
     }
 
-    /** Whose last word is in it, null = nobody's. */
+    /** Returns the long write that this batch completes, or null. */
     LongWrites.@Nullable Write longWrite() {
         return longWrite;
     }
 
-    /** Bytes of the commands that the log will get. */
+    /** Returns the size in bytes of the commands that go into the log. */
     int writeBytes() {
         return writeBytes;
     }
@@ -124,7 +124,7 @@ final class Batch {
         requests[size++] = request;
     }
 
-    /** Makes an entry of it even if it has no write, so that log time moves. */
+    /** Forces an entry even if the batch has no write, so that the log time advances. */
     void tick() {
         tick = true;
     }
@@ -133,12 +133,12 @@ final class Batch {
         return size == 0 && !tick;
     }
 
-    /** Whether nothing in it needs the log. */
+    /** Returns whether the batch needs no log entry. */
     boolean hasNoEntry() {
         return entry.count() == 0 && !tick;
     }
 
-    /** The longest that one of its requests waits to hear what became of it, when the leader is deposed. */
+    /** Returns the longest time that any of the requests waits for its outcome after the leader has stepped down. */
     long outcomeTimeoutMillis() {
         return longWrite != null ? 0
                 : Arrays.stream(requests, 0, size).mapToLong(Request::outcomeTimeoutMillis).max().orElse(0);
@@ -152,7 +152,7 @@ final class Batch {
         return entry.bytes() + reads.length();
     }
 
-    /** Whether request {@code i} is a read, which is not in the entry. */
+    /** Returns whether request {@code i} is a read, and therefore not in the entry. */
     boolean isRead(int i) {
         return readEnds[i] >= 0;
     }
@@ -161,7 +161,7 @@ final class Batch {
         return requests[i];
     }
 
-    /** Decodes the read {@code i}, which begins at {@code from}; returns where it ends. */
+    /** Decodes read {@code i}, which starts at {@code from}, and returns its end offset. */
     int readFrom(int from, int i, Args args) {
         if (decoder.decode(reads.array(), from, readEnds[i], args) != readEnds[i] - from) {
             throw new IllegalStateException("read " + i + " does not decode");
@@ -169,7 +169,7 @@ final class Batch {
         return readEnds[i];
     }
 
-    /** The entry, to be given to the log; it belongs to the log from then on. */
+    /** Returns the encoded entry. Ownership of the buffer passes to the log. */
     ByteBuffer finish(long leaderMillis, long seed) {
         return entry.finish(leaderMillis, seed);
     }

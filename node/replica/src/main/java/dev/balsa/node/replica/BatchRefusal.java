@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells every request of a batch that it was not executed, or that nobody knows. The requests get their arguments
- * back, so that the frontend can route them anew.
+ * Fails every request of a batch, either as not executed or with an unknown outcome. The requests get their arguments
+ * back, so that the frontend can route them again.
  *
- * @param data the entry made of the batch's writes; null if it has none
+ * @param data the entry that holds the batch's writes, or null if there are none
  */
 record BatchRefusal(Batch batch, @Nullable ByteBuffer data, Refusal refusal, RaftFailure failure) {
     void rejectAll() {
@@ -25,7 +25,7 @@ record BatchRefusal(Batch batch, @Nullable ByteBuffer data, Refusal refusal, Raf
         for (int i = 0; i < batch.size(); i++) {
             Request request = batch.request(i);
             if (batch.isRead(i)) {
-                // A read changed nothing: it may always run again.
+                // A read has no effects, so it can always be retried.
                 readAt = batch.readFrom(readAt, i, args);
                 request.notExecuted(refusal, args);
             } else if (!entry.next(args)) {

@@ -4,22 +4,22 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 
 /**
- * Hears of each command that a client had executed here: for SLOWLOG and INFO commandstats. Called on the group's loop;
- * must be cheap.
+ * Listener for each client command executed on this replica, used for SLOWLOG and INFO commandstats. It is called on
+ * the group's loop and must be cheap.
  */
 @FunctionalInterface
 public interface CommandObserver {
     /**
-     * @param args valid during the call
-     * @param nanos how long the command itself ran
+     * @param args valid only during the call
+     * @param nanos the execution time of the command itself
      */
     void ran(Request request, Args args, long nanos);
 
     /**
-     * As the other, of a command that has not waited for what other clients do.
+     * Variant for a command that did not block.
      *
-     * @param now the running clock
-     * @param times know how the request came here
+     * @param now the monotonic clock
+     * @param times the source of the request's latency breakdown
      */
     default void ran(Request request, Args args, long nanos, long now, GroupTimes times) {
         ran(request, args, nanos);

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * did. The group's event loop owns the runner.
  */
 public final class EntryRunner {
-    /** A reply that nobody reads needs no memory: it may be that of a transaction, and longer than there is heap. */
+    /** Limit for a discarded reply. The reply of a transaction could otherwise exceed the heap. */
     static final int UNREAD_MAX_BYTES = 1 << 20;
-    /** Beyond that the heap cannot hold it: an array that grows stands beside the one before. */
+    /** The longest reply that the heap can hold: while an array grows, the old and the new one coexist. */
     static final long READ_MAX_BYTES = Runtime.getRuntime().maxMemory() / 3;
 
     private final CommandObserver observer;
@@ -53,28 +53,28 @@ public final class EntryRunner {
     private EntryApplier applier;
     private Call call;
     private ReadyKeys readyForReads;
-    /** For arguments of others, which are nearly always the same object: those the frontend decodes into. */
+    /** Cached call for external arguments, which are nearly always the one object that the frontend decodes into. */
     private @Nullable Call guest;
     private Consumer<Request> onWaiting = request -> {};
     private long appliedIndex;
-    /** The writes that were applied to earlier states. */
+    /** The number of writes applied before the last snapshot was installed. */
     private long earlierWrites;
     private final ApplyListeners listeners;
     private final Removals removals;
-    /** When the command in execution began, or the last one ended. */
+    /** The time at which the current command started, or the previous one ended. */
     private long startNanos;
     private long hits;
     private long misses;
     private boolean answers;
 
-    /** For a group that has all slots. */
+    /** Creates a runner for a group that owns all slots. */
     public EntryRunner(ReplicaState state, LongReplies longReplies, CommandObserver observer, LongSupplier nanos) {
         this(state, longReplies, observer, nanos, new ScriptReach(List.of(new SlotRange(0, Slots.COUNT - 1))));
     }
 
     /**
-     * @param longReplies finishes replies that are too long for one turn
-     * @param nanos a running clock, only for measuring
+     * @param longReplies streams replies that are too long for one loop iteration
+     * @param nanos a monotonic clock, used only for measurements
      */
     EntryRunner(ReplicaState state, LongReplies longReplies, CommandObserver observer, LongSupplier nanos,
             ScriptReach reach) {
@@ -99,7 +99,7 @@ public final class EntryRunner {
         reach.watch(scripts);
     }
 
-    /** Whether this replica leads: of all replicas, one tells the events. */
+    /** Sets whether this replica is the leader. Only the leader publishes events. */
     void answers(boolean value) {
         boolean led = answers;
         answers = value;
@@ -110,10 +110,10 @@ public final class EntryRunner {
     }
 
     /**
-     * Has changes noted, or not.
+     * Enables the recording of key changes if any consumer needs them.
      *
-     * @param named whether the events are to be named
-     * @param tracked whether those who keep copies of values are to hear of them
+     * @param named whether keyspace events are published
+     * @param tracked whether tracking clients receive invalidations
      */
     private void note(boolean named, boolean tracked) {
         if (named || tracked || listeners.keys() != null) {
@@ -121,7 +121,7 @@ public final class EntryRunner {
         }
     }
 
-    /** How many functions there are. */
+    /** Returns the number of loaded functions. */
     long functions() {
         return scripting.functionCount(state.scripts());
     }
@@ -142,7 +142,7 @@ public final class EntryRunner {
         return longReplies;
     }
 
-    /** Time of the newest entry applied, milliseconds since 1970. */
+    /** Returns the time of the last applied entry, in milliseconds since the epoch. */
     public long logMillis() {
         return applier.logMillis();
     }
@@ -151,22 +151,22 @@ public final class EntryRunner {
         return appliedIndex;
     }
 
-    /** Commands of entries that have changed something since the process began. */
+    /** Returns the number of logged commands that have changed data since the process started. */
     public long appliedWrites() {
         return earlierWrites + applier.writes();
     }
 
-    /** What happened without a client's command. */
+    /** Returns the counters for changes that no client command caused. */
     public Removals removals() {
         return removals;
     }
 
-    /** Reads that found their key, since the process began. */
+    /** Returns the number of reads that found their key since the process started. */
     public long hits() {
         return hits;
     }
 
-    /** Reads that did not. */
+    /** Returns the number of reads that did not find their key. */
     public long misses() {
         return misses;
     }
@@ -177,15 +177,15 @@ public final class EntryRunner {
         misses = 0;
     }
 
-    /** Goes on with the state of a snapshot. What became of those who wait is in entries that are not applied. */
+    /** Switches to the state of a snapshot. The outcome of blocked commands is unknown, as entries are skipped. */
     public void restore(ReplicaState restored, long index, long time) {
         longReplies.finish();
         state = restored;
         keyspace = restored.keyspace();
         call = new Call(restored, args, reply, scripting);
         guest = null;
-        waitingRequests.giveUp("the state was replaced by that of a snapshot");
-        waitingReads.giveUp("the state was replaced by that of a snapshot");
+        waitingRequests.giveUp("the state was replaced by a snapshot");
+        waitingReads.giveUp("the state was replaced by a snapshot");
         earlierWrites += applier.writes();
         applier = new EntryApplier(call, scripting, time, waitingRequests);
         readyForReads = new ReadyKeys(restored, restored.readers(), waitingReads, scripting);
@@ -202,7 +202,7 @@ public final class EntryRunner {
         applier.begin(term, data);
     }
 
-    /** Applies the entry taken up, for the requests that wait for its replies, on the leader that proposed it. */
+    /** Applies the current entry on the leader that proposed it, and replies to the requests of its batch. */
     void apply(long index, Batch batch) {
         boolean tracked = tracked();
         note(listeners.events().wanted(), tracked);
@@ -213,7 +213,7 @@ public final class EntryRunner {
         appliedIndex = index;
     }
 
-    /** Applies an entry that nobody here waits for. */
+    /** Applies an entry that no local request is waiting for. */
     public void apply(long index, long term, ByteBuffer data) {
         beginEntry(term, data);
         boolean tracked = tracked();
@@ -226,7 +226,7 @@ public final class EntryRunner {
         appliedIndex = index;
     }
 
-    /** Whether those who keep copies of values are to hear of changes from this replica. */
+    /** Returns whether this replica must send invalidations to tracking clients. */
     private boolean tracked() {
         return answers && listeners.events().changesWanted();
     }
@@ -235,31 +235,31 @@ public final class EntryRunner {
         keyspace.changes(null);
         listeners.entryEnds(state);
         if (tracked) {
-            // Ahead of the replies, which leave at the end of the turn.
+            // Sent before the replies, which are flushed at the end of the loop iteration.
             listeners.events().send();
         }
     }
 
-    /** Those who keep copies of values hear what has changed, before anybody is told that it is done. */
+    /** Publishes invalidations to tracking clients before the write is acknowledged. */
     private void publishChanges(@Nullable Request request) {
         KeyChanges noted = keyspace.changes();
         if (noted != null && noted.publish(request == null ? 0 : request.origin())
                 && request != null && !request.loop().inEventLoop()) {
-            // Another loop may send the reply before this turn ends.
+            // Another loop may send the reply before this iteration ends.
             listeners.events().send();
         }
     }
 
-    /** Sets the time for reads: {@code nowMillis} is the leader's clock, on a follower the log time. */
+    /** Sets the time for reads. {@code nowMillis} is the leader's clock, or the log time on a follower. */
     void beginReads(long nowMillis) {
         keyspace.time(logMillis(), Math.max(logMillis(), nowMillis));
     }
 
     /**
-     * A command begins now, unless one has ended since. The end of one is the beginning of the next: reading the clock
-     * costs a tenth of a short command.
+     * Marks the start of a command, unless another command has ended later. The end of one command is the start of the
+     * next, because reading the clock costs a tenth of a short command.
      *
-     * @param readNanos the clock, if it was read just now, else 0
+     * @param readNanos a fresh clock reading, or 0 to read the clock
      */
     long starts(long readNanos) {
         long now = readNanos == 0 ? nanos.getAsLong() : readNanos;
@@ -269,12 +269,12 @@ public final class EntryRunner {
         return startNanos;
     }
 
-    /** Its running clock. */
+    /** Returns the monotonic clock. */
     long nanos() {
         return nanos.getAsLong();
     }
 
-    /** Whether a command that is no read by its name only reads now: FCALL of a function that says so. */
+    /** Returns whether a command that is flagged as a write is read-only: FCALL of a no-writes function. */
     boolean onlyReads(CommandSpec spec, Args words) {
         if (!EntryApplier.isScriptWrite(spec)) {
             return false;
@@ -284,18 +284,18 @@ public final class EntryRunner {
                 && scripting.onlyReads(state.scripts(), words.text(at + 1));
     }
 
-    /** Where the next read is to be decoded into. */
+    /** Returns the object into which the next read must be decoded. */
     Args args() {
         return args;
     }
 
     /**
-     * Runs the read in {@link #args} that {@link #starts}, unless it meets a key that is due by the clock but not by
-     * the log: then false, and nothing was answered.
+     * Executes a read; call {@link #starts} first. Returns false, without replying, if the read finds a key that has
+     * expired by the clock but not yet by the log time.
      */
     boolean read(Request request, Args readArgs, long seed) {
         if (request.spec().isWrite() && !onlyReads(request.spec(), readArgs)) {
-            request.notExecuted(new Request.Refusal.Busy("the function was loaded anew"), readArgs);
+            request.notExecuted(new Request.Refusal.Busy("the function was reloaded"), readArgs);
             return true;
         }
         if (Refusals.rejectIfNotOwned(request, readArgs, state)) {
@@ -326,9 +326,9 @@ public final class EntryRunner {
         return true;
     }
 
-    // -- those who wait -------------------------------------------------------------------------------------------
+    // -- blocked commands -----------------------------------------------------------------------------------------
 
-    /** Hears of each request that begins to wait. */
+    /** Sets the listener that is called when a request blocks. */
     void onWaiting(Consumer<Request> listener) {
         onWaiting = listener;
     }
@@ -350,24 +350,24 @@ public final class EntryRunner {
         onWaiting.accept(request);
     }
 
-    /** As in Redis, a command that has waited took the time of its two attempts, and ran once. */
+    /** As in Redis, a command that blocked counts as one call, with the total time of its two attempts. */
     private void answered(WaitingRequests.Waiting waiting, boolean served) {
         long now = nanos.getAsLong();
         observer.ran(waiting.request(), waiting.words(), waiting.nanos() + (served ? now - startNanos : 0));
         startNanos = now;
     }
 
-    /** Requests of this process whose commands wait in the log's state. */
+    /** Returns the local requests whose commands are blocked in the replicated state. */
     WaitingRequests waitingRequests() {
         return waitingRequests;
     }
 
-    /** How many commands wait, those of clients elsewhere included. */
+    /** Returns the number of blocked commands, including those of clients on other nodes. */
     int waiting() {
         return state.waiters().size() + state.readers().size();
     }
 
-    /** Ends a read that waits; false if it does not. */
+    /** Unblocks a read. Returns false if it is not blocked. */
     boolean endRead(Request request, Waiters.End how) {
         Long id = waitingReads.id(request);
         boolean waits = id != null && state.readers().end(id, how);
@@ -375,13 +375,13 @@ public final class EntryRunner {
         return waits;
     }
 
-    /** Ends all reads that wait: this replica leads no longer. */
+    /** Unblocks all reads, because this replica has stepped down. */
     void endReads() {
         state.readers().endAll(Waiters.End.TERM);
         readyForReads.replyToEnded();
     }
 
-    /** Ends the reads whose time is over; returns in how many milliseconds the next one's is, Long.MAX_VALUE = none. */
+    /** Unblocks the reads that have timed out. Returns the milliseconds until the next timeout, or Long.MAX_VALUE. */
     long endDueReads() {
         state.readers().endDue(clockMillis());
         readyForReads.replyToEnded();
@@ -427,13 +427,13 @@ public final class EntryRunner {
                 longReplies.begin(request, reply, rest);
             }
         } catch (RuntimeException bug) {
-            // The command has run, here and elsewhere: only its client suffers.
+            // The command has run on all replicas, so only its client is affected.
             keyspace.listener().failed("reply", bug);
             request.outcomeUnknown("the reply failed");
         }
     }
 
-    /** What runs a command with these arguments. */
+    /** Returns a call that is bound to these arguments. */
     private Call with(Args other) {
         if (other == args) {
             return call;
@@ -482,7 +482,7 @@ public final class EntryRunner {
         }
     }
 
-    /** Answers the requests of a batch, and runs the reads that stand between its writes. */
+    /** Replies to the requests of a batch, and runs the reads that are interleaved with its writes. */
     private final class LeaderSink extends FollowerSink {
         private Batch batch = new Batch();
         private int index;
@@ -530,7 +530,7 @@ public final class EntryRunner {
         @Override
         public void skipped(Skip why, Args words) {
             batch.request(index).notExecuted(switch (why) {
-                case INCOMPLETE -> new Request.Refusal.Busy("the leader changed meanwhile");
+                case INCOMPLETE -> new Request.Refusal.Busy("the leader changed during the write");
                 case SESSION_ENDED -> new Request.Refusal.NotLeader("");
             }, batch.asked(index, words));
         }

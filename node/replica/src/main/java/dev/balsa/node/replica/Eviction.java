@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a group's memory at its limit as a cache does. The leader chooses the keys, because only it knows how they were
- * read, and names them in a command of the log ahead of the write that needs the room, {@code BALSA EVICT database key
- * ...}: so every replica removes the same, whatever its own memory. Owned by the group's loop.
+ * Keeps a group within the memory limit by evicting keys. The leader chooses the keys, because only it knows their
+ * access history. It logs them as {@code BALSA EVICT database key ...} ahead of the write that needs the memory, so
+ * every replica removes the same keys regardless of its own memory use. Owned by the group's loop.
  */
 final class Eviction {
-    /** Named ahead of one write; what is still too much goes ahead of the next. */
+    /** The most keys evicted ahead of one write. Any remaining excess is evicted ahead of the next. */
     private static final int KEYS_MAX = 64;
-    /** A write may run ahead of the removals that make room for it by this much. */
+    /** The most by which memory may exceed the limit while evictions are in flight. */
     private static final long OVERSHOOT_MAX_BYTES = 64 << 20;
 
     private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(InternalCommand.EVICT.args()))
@@ -45,7 +45,7 @@ final class Eviction {
         return proposals.mayPropose() && !group.scripts.isRunning();
     }
 
-    /** How keys are chosen from now on. */
+    /** Applies new eviction settings. */
     void settings(EvictionSettings settings) {
         if (settings.policy() != this.settings.policy()) {
             pool.clear();
@@ -56,8 +56,8 @@ final class Eviction {
     }
 
     /**
-     * Has keys removed ahead of a write that needs memory, if there is too little and those on their way out do not
-     * make up for it; false if none may go.
+     * Proposes evictions ahead of a write that needs memory, if the evictions in flight do not free enough. Returns
+     * false if the write must be rejected.
      */
     boolean tryEvict() {
         long over = environment.overMemoryBytes();
@@ -88,19 +88,19 @@ final class Eviction {
         return true;
     }
 
-    /** The request, or, of a script that finds memory full, one that keeps it from what needs more. */
+    /** Returns the arguments to log. If memory is full, a script is wrapped so that it cannot run DENYOOM commands. */
     Args allows(Request request, Args args) {
         return EntryApplier.isScriptWrite(request.spec()) && !tryEvict() ? ScriptReach.withoutMemory(args) : args;
     }
 
-    /** Without a write to go ahead of: one has just filled memory, the limit was lowered, or much is left to evict. */
+    /** Evicts without a pending write: a write has just filled memory, the limit was lowered, or excess remains. */
     void evictMore() {
         if (mayEvict()) {
             evict(environment.overMemoryBytes());
         }
     }
 
-    /** Whether a write that needs memory would be refused. From any thread; elsewhere than on the loop a guess. */
+    /** Returns whether a write that needs memory would be rejected. Thread-safe, but only an estimate off the loop. */
     boolean isFull() {
         if (group.loop.inEventLoop()) {
             return mayEvict() && !tryEvict();
@@ -108,12 +108,12 @@ final class Eviction {
         return !environment.eviction().policy().evicts() && environment.overMemoryBytes() > 0;
     }
 
-    /** Whether a read must come behind a removal: who keeps copies hears that one is void before the next reply. */
+    /** Returns whether a read must wait for an eviction, so that its tracking client gets the invalidation first. */
     boolean isAwaited(Request read) {
         return leavingBytes > 0 && read.tracksKeys();
     }
 
-    /** Chooses keys until the evictions in flight free so many bytes. */
+    /** Chooses keys until the evictions in flight free {@code overBytes}. */
     private List<EvictionPool.Victim> choose(Keyspace keyspace, long overBytes) {
         List<EvictionPool.Victim> victims = new ArrayList<>();
         while (settings.policy().evicts() && overBytes > leavingBytes && victims.size() < KEYS_MAX) {

@@ -14,28 +14,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The problem: the best key to evict, without an order of all keys by idle time.
+ * Approximate LRU, LFU and TTL eviction, which avoids keeping all keys ordered by idle time.
  *
- * Redis' way (evict.c, since 3.0): look at a few random keys a time, and keep the best of all that were ever looked at.
- * With five samples and sixteen kept, what goes is nearly always among the oldest tenth.
+ * The algorithm is Redis' eviction pool (evict.c, since 3.0): sample a few random keys at a time, and keep the best
+ * candidates seen so far. With five samples and a pool of sixteen, the evicted key is nearly always in the oldest
+ * tenth.
  *
- *     samples ──► candidates, worst first, at most 16 ──► the last one that still is what it was ──► evicted
+ *     samples ──► candidates, worst first, at most 16 ──► the last one whose score still holds ──► evicted
  *
- * Unlike there, a key that was chosen stays until its command comes back from the log; until then it is leaving and not
- * chosen again.
+ * Unlike in Redis, a chosen key remains until its EVICT command is applied. Until then it is marked as leaving and is
+ * not chosen again.
  */
 
 /** Picks keys to evict. Owned by the group's loop, on the leader. */
 final class EvictionPool {
     private static final int KEPT = 16;
-    /** Rounds without anything to evict, after which there is taken to be nothing. */
+    /** The number of sampling rounds without a result after which the search gives up. */
     private static final int ROUNDS = 8;
 
     private final LongSupplier random;
     private final List<Candidate> candidates = new ArrayList<>(KEPT + 1);
     private final Set<Name> leaving = new HashSet<>();
 
-    /** Which key of which database. */
+    /** A key and its database. */
     static final class Name {
         final int database;
         final byte[] key;
@@ -59,7 +60,7 @@ final class EvictionPool {
     /**
      * A key to evict.
      *
-     * @param bytes that it gives back, about
+     * @param bytes the approximate memory that evicting it frees
      */
     record Victim(Name name, long bytes) {}
 
@@ -69,7 +70,7 @@ final class EvictionPool {
         this.random = random;
     }
 
-    /** The key that should go first, as far as samples tell; null if none was found. It is leaving from now on. */
+    /** Returns the best sampled key to evict and marks it as leaving, or returns null if none was found. */
     @Nullable Victim next(Keyspace keyspace, EvictionPolicy policy, int samples) {
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = 0; i < keyspace.databases(); i++) {
@@ -86,12 +87,12 @@ final class EvictionPool {
         return null;
     }
 
-    /** The command that named it has come back, or never will. */
+    /** Called when the EVICT command for this key has been applied or has failed. */
     void gone(Victim victim) {
         leaving.remove(victim.name);
     }
 
-    /** Forgets what was sampled: under another policy it says nothing. */
+    /** Discards the candidates, whose scores are meaningless under another policy. */
     void clear() {
         candidates.clear();
     }
@@ -135,7 +136,7 @@ final class EvictionPool {
                 continue;
             }
             if (policy.score(database, ref) < candidate.score) {
-                // It was used since.
+                // The key was accessed after it was sampled.
                 continue;
             }
             if (policy.isRandom()) {

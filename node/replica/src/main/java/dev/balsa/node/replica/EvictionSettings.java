@@ -4,12 +4,12 @@ import dev.balsa.node.engine.EvictionPolicy;
 import java.util.List;
 
 /**
- * What is configured of eviction.
+ * The eviction settings.
  *
  * @param policy {@code maxmemory-policy}
- * @param samples {@code maxmemory-samples}: keys looked at to find one to evict
- * @param lfuLogFactor {@code lfu-log-factor}: the larger, the more accesses the counter of a key needs to rise
- * @param lfuDecayMinutes {@code lfu-decay-time}: after so long without access the counter falls by one, 0 = never
+ * @param samples {@code maxmemory-samples}: the number of keys sampled for each eviction
+ * @param lfuLogFactor {@code lfu-log-factor}: with a larger value, a key's counter needs more accesses to increase
+ * @param lfuDecayMinutes {@code lfu-decay-time}: the idle time after which the counter is decremented, 0 = never
  */
 public record EvictionSettings(EvictionPolicy policy, int samples, int lfuLogFactor, int lfuDecayMinutes) {
     private static final int SAMPLES_MAX = 64;
@@ -21,7 +21,7 @@ public record EvictionSettings(EvictionPolicy policy, int samples, int lfuLogFac
     public static final List<String> DIRECTIVES =
             List.of("maxmemory-policy", "maxmemory-samples", "lfu-log-factor", "lfu-decay-time");
 
-    /** These settings with another value of one directive. */
+    /** Returns a copy with a new value for one directive. */
     public EvictionSettings with(String directive, String value) {
         return switch (directive) {
             case "maxmemory-policy" ->

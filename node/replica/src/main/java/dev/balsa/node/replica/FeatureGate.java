@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which {@link Feature}s a leader may write to the log. A member of an older release would stop at such an
  * entry or skip it, so a feature is allowed once all members have reported that they read it. A feature that the log
- * has used stays allowed, even while a member is down. A member whose cluster level is not finalized reports the older
+ * has used stays allowed, even while a member is down. A member whose upgrade is not finalized reports the older
  * format. The group's event loop owns the gate.
  */
 final class FeatureGate {
@@ -37,7 +37,7 @@ final class FeatureGate {
     private @Nullable HousekeepingTimer levelTimer;
     private int lowest;
     private boolean asking;
-    /** Whether the members have been asked since this replica leads. */
+    /** True if the members have been queried since this replica became leader. */
     private boolean asked;
     private long askedNanos;
 
@@ -49,18 +49,18 @@ final class FeatureGate {
         askedNanos = environment.nanos() - BELIEVED_NANOS;
     }
 
-    /** Which entries this replica says that it can read. Any thread may ask. */
+    /** Returns the newest entry format that this replica advertises. Thread-safe. */
     int own() {
         return !environment.unfinalizedReason().isEmpty() ? Feature.FIRST_FORMAT
                 : environment.allowsLevel3() ? Feature.NEWEST_FORMAT : Feature.LEVEL_3.format() - 1;
     }
 
-    /** Whether it may write every kind of entry because nobody else has to read them. */
+    /** Returns whether this replica may write any kind of entry because no other member has to read it. */
     boolean isSoleMember(RaftGroup log) {
         return log.leadsAlone() && own() != Feature.FIRST_FORMAT;
     }
 
-    /** Whether the next entry may have the effects of Redis 7.2. Asks the members if that is not known. */
+    /** Returns whether the next entry may have Redis 7.2 semantics. Queries the members if that is not known. */
     boolean isAs72(RaftGroup log) {
         boolean allowed = allows(Feature.REDIS_7_2_EFFECTS, log);
         if (!allowed) {
@@ -83,7 +83,7 @@ final class FeatureGate {
         return isInUse(feature) || (isSoleMember(log) ? own() : lowest) >= feature.format();
     }
 
-    /** Whether the replicated state shows that the log has used the feature. */
+    /** Returns whether the replicated state shows that the log has used the feature. */
     private boolean isInUse(Feature feature) {
         ReplicaState state = runner.state();
         return switch (feature) {
@@ -96,8 +96,8 @@ final class FeatureGate {
     }
 
     /**
-     * This replica leads. It polls the members until all are at level 3, and then records that in an entry, so that a
-     * later leader needs no answer from a member that is down.
+     * Called when this replica becomes leader. Polls the members until all are at cluster version 3, and then records
+     * that in an entry, so that a later leader needs no response from a member that is down.
      */
     void start(@Nullable RaftGroup log, EventLoop loop, Runnable appendEntry) {
         if (log == null) {
@@ -145,7 +145,7 @@ final class FeatureGate {
         boolean first = own() == Feature.FIRST_FORMAT;
         return switch (feature) {
             case LEVEL_3 -> !leads ? "" : own() < feature.format()
-                    ? "ERR '" + spec.name() + "' needs cluster level 3: run 'balsa cluster level 3'"
+                    ? "ERR '" + spec.name() + "' needs cluster version 3: run 'balsa cluster finalize-upgrade'"
                     : "TRYAGAIN " + cannot("run '" + spec.name() + "'");
             case CLUSTER_CHANGES -> first ? "ERR " + environment.unfinalizedReason() : "";
             case TRANSACTIONS -> leads ? unsupported(log, feature, ErrorCode.NO_TRANSACTIONS.line()) : "";
@@ -157,19 +157,19 @@ final class FeatureGate {
         };
     }
 
-    /** A frontend that gets {@code code} stops asking, so that answer waits until the members have reported. */
+    /** A frontend caches {@code code} as "unsupported", so the reply is TRYAGAIN until the members have reported. */
     private String unsupported(RaftGroup log, Feature feature, String code) {
         boolean known = asked;
         ask(log);
         return known ? code + " " + cannot(feature.action())
-                : "TRYAGAIN the members are asked whether they can " + feature.action();
+                : "TRYAGAIN checking whether all members can " + feature.action();
     }
 
     private static String cannot(String what) {
-        return "a member does not answer, or is of a version or a level that cannot " + what;
+        return "a member is unreachable, or runs a release or cluster version that cannot " + what;
     }
 
-    /** This replica leads no longer. */
+    /** Called when this replica steps down. */
     void stop() {
         if (levelTimer != null) {
             levelTimer.close();

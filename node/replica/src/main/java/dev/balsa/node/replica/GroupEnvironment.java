@@ -5,38 +5,38 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a slot group asks of its surroundings. Thread-safe. */
+/** The services that a slot group needs from its node. Thread-safe. */
 public interface GroupEnvironment extends ScriptSettings {
-    /** Wall clock, milliseconds since 1970. */
+    /** Returns the wall clock, in milliseconds since the epoch. */
     LongSupplier wallMillis();
 
-    /** Cluster address {@code host:port} of the node with this Raft address; empty if unknown. */
+    /** Returns the cluster address {@code host:port} of the node with this Raft address, or an empty string. */
     String clusterAddress(@Nullable String raftAddress);
 
     /**
-     * By how many bytes the keys and values of this process exceed {@code maxmemory}, or their tables their
-     * share of the heap; 0 or less if they do not.
+     * Returns the bytes by which this process's keys and values exceed {@code maxmemory}, or their tables exceed their
+     * share of the heap. The result is 0 or negative within the limits.
      */
     long overMemoryBytes();
 
     /**
-     * Asks the other groups of this node to evict, for a group that has no key to give up.
+     * Asks the other groups of this node to evict, on behalf of a group that has no evictable key.
      *
-     * @return whether they can make room, so that a write need not be refused
+     * @return whether they can free memory, so that the write need not be rejected
      */
     default boolean evictElsewhere() {
         return false;
     }
 
-    /** What a write is answered that needs memory while there is too little. */
+    /** Returns the error for a write that needs memory while memory is full. */
     default String outOfMemory() {
         return "OOM command not allowed when used memory > 'maxmemory'.";
     }
 
-    /** Which keys go when memory is full. */
+    /** Returns the eviction settings. */
     EvictionSettings eviction();
 
-    /** Why no entry may be written that the first version cannot read; empty: any may. */
+    /** Returns why entries are restricted to the format of the first release, or an empty string if they are not. */
     default String unfinalizedReason() {
         return "";
     }
@@ -51,10 +51,10 @@ public interface GroupEnvironment extends ScriptSettings {
         return System.nanoTime();
     }
 
-    /** What this node's configuration says of settings that all replicas share. */
+    /** Returns this node's configured values for the settings that all replicas share. */
     EncodingLimits encodingLimits();
 
-    /** Whether this node is at cluster level 3. Any thread may ask. */
+    /** Returns whether this node is at cluster version 3. */
     default boolean allowsLevel3() {
         return true;
     }

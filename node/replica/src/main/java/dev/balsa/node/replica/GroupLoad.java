@@ -11,15 +11,15 @@ import java.lang.management.ManagementFactory;
 import java.util.BitSet;
 
 /**
- * What clients have a replica do: how long their commands run, and in which slots. One command in 61 is looked at, so
- * the others cost a count. Owned by the group's loop.
+ * Measures the client load on a replica: the execution time of commands, and its distribution over slots. One command
+ * in 61 is sampled; the others only update counters. Owned by the group's loop.
  */
 public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
-    /** A prime, so that it falls on every command of a pattern. */
+    /** A prime, so that sampling covers every command of a periodic pattern. */
     private static final int SAMPLED = 61;
-    /** After so many samples the earlier ones count half. */
+    /** The weight of earlier samples is halved after this many samples. */
     private static final int HALF_LIFE = 1 << 14;
-    /** A command during which the machine did something else must not decide where slots go. */
+    /** Caps a sample, so that a command that was preempted does not distort slot placement. */
     private static final long SAMPLE_MAX_NANOS = 100_000;
     private static final int KEY_MAX = 64;
 
@@ -35,22 +35,22 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     private String hottestKey = "";
 
     /**
-     * Sums since the replica was opened.
+     * Totals since the replica was opened.
      *
-     * @param workNanos that its clients' commands have run
-     * @param loop the same for groups that share a thread
-     * @param loopNanos processor time of that thread, whatever it has done
+     * @param workNanos the execution time of client commands
+     * @param loop the thread ID, which is equal for groups that share an event loop
+     * @param loopNanos the total CPU time of that thread
      */
     public record Counters(long workNanos, long loop, long loopNanos) {
         public static final Counters NONE = new Counters(0, 0, 0);
     }
 
     /**
-     * Where the load is.
+     * The distribution of the load over slots.
      *
-     * @param share of it that the hottest slot makes, 0 to 1
-     * @param key one that was used there lately; empty: none is known
-     * @param slots that make up the share that was asked for, or less
+     * @param share the hottest slot's share of the load, 0 to 1
+     * @param key a recently used key in that slot, or empty if none is known
+     * @param slots slots that together carry at most the requested share
      */
     public record Heat(int hottest, double share, String key, BitSet slots) {}
 
@@ -73,7 +73,7 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Single writer.
     private void sample(Request request, Args args, long nanos) {
         skipped = 0;
         workNanos += unpublishedNanos;
@@ -97,7 +97,7 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
 
     @Override
     public void slot(int slot) {
-        // The first key stands for all.
+        // The whole sample is attributed to the first key's slot.
         heat[slot] += (float) sampleNanos;
         sampleNanos = 0;
         if (heat[slot] > heat[hottest]) {
@@ -112,16 +112,17 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     @Override
     public void read(int slot) {}
 
-    /** Any thread may ask. */
+    /** Returns the current totals. Thread-safe. */
     public Counters counters() {
         long id = thread;
         return new Counters(workNanos, id, id == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(id));
     }
 
     /**
-     * Of the slots that the group has.
+     * Returns the load distribution over the slots that the group owns.
      *
-     * @param share of the load, 0 to 1: the last slots that make it are named, but none that would make it more
+     * @param share a fraction of the load, 0 to 1; the result lists the highest slots that add up to it without
+     *     exceeding it
      */
     public Heat heat(BitSet held, double share) {
         double all = heat.length == 0 ? 0 : held.stream().mapToDouble(slot -> heat[slot]).sum();
@@ -130,7 +131,7 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
             return new Heat(0, 0, "", slots);
         }
         double left = all * share;
-        // What is left for less than a hundredth is not worth cutting ranges into pieces.
+        // A remainder below 1% is not worth fragmenting the slot ranges.
         for (int slot = held.length() - 1; slot >= 0 && left > all / 100; slot = held.previousSetBit(slot - 1)) {
             if (heat[slot] <= left) {
                 slots.set(slot);

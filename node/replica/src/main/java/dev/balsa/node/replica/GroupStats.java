@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a group's loop tells other threads about its data. Immutable.
+ * Statistics of a group's data, published by its loop to other threads. Immutable.
  *
- * @param keys by database
- * @param leavingBytes those of usedBytes that nobody needs any more and that will be given back
- * @param heapBytes what its tables count for in their {@link HeapShare}
- * @param appliedWrites commands of the log that have changed something since the process began
- * @param freedLater objects that UNLINK and FLUSHALL ASYNC have left to be freed later
- * @param hits lookups of reads that found their key
- * @param failures commands that failed for a fault in their code
- * @param slotsVersion how often the group's slots have changed
+ * @param keys the key counts, by database
+ * @param leavingBytes the part of usedBytes that is garbage and will be freed
+ * @param heapBytes the size of the group's tables, as charged to the {@link HeapShare}
+ * @param appliedWrites logged commands that have changed data since the process started
+ * @param freedLater objects that UNLINK and FLUSHALL ASYNC have queued for lazy freeing
+ * @param hits key lookups by reads that found the key
+ * @param failures commands that failed with an internal error
+ * @param slotsVersion the number of changes to the group's slots
  */
 public record GroupStats(
         List<Keys> keys,
@@ -34,10 +34,10 @@ public record GroupStats(
         Scripts scripts,
         int slotsVersion) {
     /**
-     * Keys of one database.
+     * The key counts of one database.
      *
-     * @param withExpiry those that expire
-     * @param withFieldExpiry hashes of which fields expire
+     * @param withExpiry keys with an expiry time
+     * @param withFieldExpiry hashes with expiring fields
      */
     public record Keys(long count, long withExpiry, long withFieldExpiry) {
         private static final Keys NONE = new Keys(0, 0, 0);
@@ -47,7 +47,7 @@ public record GroupStats(
         return database < keys.size() ? keys.get(database) : Keys.NONE;
     }
 
-    /** Keys of all databases. */
+    /** Returns the number of keys in all databases. */
     public long keyCount() {
         long count = 0;
         for (Keys database : keys) {
@@ -57,9 +57,9 @@ public record GroupStats(
     }
 
     /**
-     * Scripts and functions.
+     * Statistics of scripts and functions.
      *
-     * @param bytes of their texts, about
+     * @param bytes the approximate size of their source code
      */
     public record Scripts(long cached, long libraries, long functions, long bytes) {}
 

@@ -5,18 +5,18 @@ import dev.balsa.raft.StepTimes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the steps of writes and reads took in one group since the process began, and when those of the request that
- * runs now were over. Thread-safe.
+ * Latency histograms for the steps of writes and reads in one group since the process started, and the step timestamps
+ * of the current request. Thread-safe.
  */
 public final class GroupTimes implements StepTimes {
-    /** From the arrival of a request to its execution, in nanoseconds. */
+    /** The latency breakdown from the arrival of a request to its execution, in nanoseconds. */
     public record Steps(long queue, long log, long sync, long majority, long apply) {}
 
     /**
-     * When the steps of an entry, or of a round for reads, were over: by System.nanoTime().
+     * The times at which the steps of an entry or a ReadIndex round ended, by System.nanoTime().
      *
-     * @param left for the log
-     * @param agreed committed, or confirmed
+     * @param left the time at which it was submitted to Raft
+     * @param agreed the time at which it was committed or confirmed
      */
     record Way(long left, long syncBegan, long syncEnded, long agreed) {}
 
@@ -27,22 +27,22 @@ public final class GroupTimes implements StepTimes {
     private final LatencyBuckets readRounds = new LatencyBuckets();
     private volatile Span sync = new Span(0, 0);
     private volatile @Nullable Way round;
-    /** Of the last entry that was committed here; owned by the thread that hears of it, and then hands it on. */
+    /** Timestamps of the last entry committed here. Owned by the Raft thread, which passes them to the loop. */
     private @Nullable Way committed;
-    /** Of the entry that is applied now; owned by the group's loop. */
+    /** Timestamps of the entry that is being applied. Owned by the group's loop. */
     private @Nullable Way applied;
 
-    /** Of the log here. */
+    /** Returns the fsync latencies of the local log. */
     public LatencyBuckets syncs() {
         return syncs;
     }
 
-    /** Of entries proposed here. */
+    /** Returns the commit latencies of entries proposed by this replica. */
     public LatencyBuckets commits() {
         return commits;
     }
 
-    /** Of rounds begun here. */
+    /** Returns the latencies of ReadIndex rounds started by this replica. */
     public LatencyBuckets readRounds() {
         return readRounds;
     }
@@ -69,21 +69,21 @@ public final class GroupTimes implements StepTimes {
         round = new Way(now - nanos, 0, 0, now);
     }
 
-    /** That of the entry of which {@link #committed} told last, on the same thread. */
+    /** Returns the timestamps from the last call of {@link #committed}. Must be called on the same thread. */
     @Nullable Way committedWay() {
         return committed;
     }
 
-    /** The entry that came this way is applied from now on; null: none of this replica's own. On the group's loop. */
+    /** Sets the timestamps of the entry being applied; null if it was not proposed here. Called on the group's loop. */
     void applies(@Nullable Way way) {
         applied = way;
     }
 
-    /** The steps of the request that runs now; on the group's loop. */
+    /** Returns the latency breakdown of the current request. Called on the group's loop. */
     public Steps steps(long arrivedNanos, long beganNanos) {
         Way way = applied == null ? round : applied;
         if (way == null || way.agreed - arrivedNanos <= 0) {
-            // It had no way to go but the queue.
+            // The request waited only in the queue.
             return new Steps(Math.max(0, beganNanos - arrivedNanos), 0, 0, 0, 0);
         }
         long left = Math.max(0, way.left - arrivedNanos);

@@ -3,7 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.engine.Expiry;
 import java.util.concurrent.TimeUnit;
 
-/** Expires keys and reclaims memory, in slices between the turns of the group's loop, which owns the instance. */
+/** Expires keys and reclaims memory, in slices between iterations of the group's loop, which owns the instance. */
 final class Housekeeping {
     /** Keys and blobs freed in one slice: well under a millisecond. */
     private static final int SLICE = 512;
@@ -28,7 +28,7 @@ final class Housekeeping {
         this.timer = new HousekeepingTimer(group.loop, () -> group.scripts.isRunning() ? 0 : onTimer());
     }
 
-    /** Sets what runs on the loop, at most ten times a second, after the statistics may have changed. */
+    /** Sets a listener that runs on the loop, at most ten times a second, after the statistics may have changed. */
     void onChange(Runnable listener) {
         onChange = listener;
     }
@@ -54,7 +54,9 @@ final class Housekeeping {
         schedule(false);
     }
 
-    /** Whether dead keys are removed without being touched: not while a server is followed that deletes them. */
+    /**
+     * Returns whether active expiry is on. It is off during a migration, because the source server deletes the keys.
+     */
     boolean isActive() {
         return expiry == Expiry.AT_ONCE && !runner.state().source().isFollowed();
     }
@@ -65,7 +67,7 @@ final class Housekeeping {
         schedule(false);
     }
 
-    /** A read has run, which may have met a dead key. */
+    /** Called after a read, which may have found an expired key. */
     void hasRead() {
         if (expiry == Expiry.WHEN_MET) {
             schedule(false);
@@ -77,12 +79,11 @@ final class Housekeeping {
         return isActive() || met;
     }
 
-    /** @param garbage whether something is to be given back */
+    /** @param garbage whether there is memory to reclaim */
     void schedule(boolean garbage) {
         if (!scheduled && (garbage || mayRemove() && runner.keyspace().nextExpiryMillis() <= runner.logMillis())) {
             scheduled = true;
-            // Not execute: a task that puts itself in again keeps the loop from its sockets, in Netty for up to a
-            // second.
+            // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
             var _ = group.loop.schedule(work, 0, TimeUnit.NANOSECONDS);
         }
     }
@@ -93,7 +94,7 @@ final class Housekeeping {
             timer.changed();
             runner.keyspace().time(runner.logMillis(), runner.logMillis());
             if (mayRemove()) {
-                runner.keyspace().removeDue(SLICE); // Others that are dead may go with the one that was met.
+                runner.keyspace().removeDue(SLICE); // This may also remove other expired keys.
                 met = false;
             }
             schedule(runner.keyspace().reclaim(SLICE));

@@ -7,15 +7,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the housekeeping done a tenth of a second after the first of any number of changes, and again when the run before
- * has asked for one. Nothing wakes up while nothing happens. Owned by its loop.
+ * Runs housekeeping 100 ms after the first of any number of changes, and again when the previous run requests it. An
+ * idle group causes no wakeups. Owned by its loop.
  */
 final class HousekeepingTimer {
-    /** No run until something changes. */
+    /** Requests no further run until the next change. */
     static final long NEVER = Long.MAX_VALUE;
 
     private static final long PERIOD_MILLIS = 100;
-    /** What is waited for is a wall clock's time, and a wall clock may be set forward meanwhile. */
+    /** Caps the delay, because it is derived from the wall clock, which may be set forward. */
     private static final long WAIT_MAX_MILLIS = 10_000;
 
     private final EventLoop loop;
@@ -24,15 +24,13 @@ final class HousekeepingTimer {
     private boolean soon;
     private boolean closed;
 
-    /**
-     * @param work what is to be done; returns after how many milliseconds again if nothing changes, or {@link #NEVER}
-     */
+    /** @param work the task; returns the milliseconds until its next run if nothing changes, or {@link #NEVER} */
     HousekeepingTimer(EventLoop loop, LongSupplier work) {
         this.loop = loop;
         this.work = work;
     }
 
-    /** Something has changed. Cheap when something had changed before. */
+    /** Schedules a run. Cheap if one is already pending. */
     void changed() {
         if (!soon && !closed) {
             soon = true;

@@ -17,9 +17,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A leader that is deposed does not know whether its last entries will be committed. But it lives on as a follower, and
- * the log tells it: either such an entry comes, known by its bytes, or a read barrier of a later term passes without
- * it. That term's leader has committed an entry of its own, and none of an earlier term can come behind that one.
+ * A deposed leader does not know whether its last entries will be committed, but it can find out as a follower. Either
+ * such an entry is delivered, and is recognized by its bytes, or a read barrier of a later term completes without it.
+ * In that case the new leader has committed an entry of its own term, and no entry of an earlier term can follow that
+ * one.
  */
 
 /** The entries that this replica has proposed and not yet applied. Owned by the group's loop. */
@@ -32,20 +33,20 @@ final class InFlightProposals {
     private final BiConsumer<List<ReadRound>, RaftFailure> onAbandoned;
     private final BiConsumer<Entry, RaftFailure> onFailed;
     private final ArrayDeque<Entry> inFlight = new ArrayDeque<>();
-    /** Those whose outcome the log has called unknown. */
+    /** Entries for which Raft has reported an unknown outcome. */
     private final ArrayDeque<Entry> undecided = new ArrayDeque<>();
 
-    /** An entry on its way, and who waits for it. */
+    /** A proposed entry and the requests that wait for it. */
     final class Entry implements Proposal {
         final Batch batch;
         final ByteBuffer data;
-        /** Log time that it brings. */
+        /** The log time that the entry carries. */
         final long millis;
-        /** Reads that arrived before it was proposed: its commit answers those that no round has answered by then. */
+        /** Reads that arrived before the proposal. Its commit confirms those that no ReadIndex round has confirmed. */
         List<ReadRound> readsBefore;
         private final RaftGroup log;
         private final long term;
-        /** Whether it may be applied without being seen here. */
+        /** True if the entry may take effect without being delivered to this replica. */
         private boolean outOfSight;
         private boolean deposed;
         private boolean asking;
@@ -72,7 +73,7 @@ final class InFlightProposals {
     }
 
     /**
-     * @param onAbandoned called when the log has given up an entry, which then answers none of these reads
+     * @param onAbandoned called when Raft has abandoned an entry, which then confirms none of these reads
      * @param onFailed called when the requests of an entry must be failed
      */
     InFlightProposals(GroupContext group, BiConsumer<List<ReadRound>, RaftFailure> onAbandoned,
@@ -102,7 +103,7 @@ final class InFlightProposals {
         return inFlight.peekFirst();
     }
 
-    /** Takes the entry of a committed entry out; null: nobody here waits for it. */
+    /** Removes and returns the local proposal that matches a committed log entry, or returns null if there is none. */
     @Nullable Entry take(ByteBuffer data, @Nullable Proposal proposal) {
         if (proposal instanceof Entry entry) {
             inFlight.remove(entry);
@@ -123,7 +124,7 @@ final class InFlightProposals {
         return null;
     }
 
-    /** Entries are not seen one by one: a snapshot has taken their place, or the group has ended. */
+    /** Called when entries will not be delivered individually: a snapshot replaced them, or the group has closed. */
     void loseSight() {
         inFlight.forEach(entry -> entry.outOfSight = true);
         List.copyOf(undecided).forEach(this::giveUp);
@@ -171,7 +172,7 @@ final class InFlightProposals {
     }
 
     private void giveUp(Entry entry) {
-        decide(entry, new RaftFailure.OutcomeUnknown("this node leads no longer, and no other has said"));
+        decide(entry, new RaftFailure.OutcomeUnknown("the leader stepped down before the outcome was known"));
     }
 
     private void decide(Entry entry, RaftFailure failure) {

@@ -3,10 +3,10 @@ package dev.balsa.node.replica;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's clock as the log sees it: never lower than what it gave before, and never lower than the log time that
- * was applied, so that time in the log cannot go back when a clock is set or a node with a slow clock takes over. It
- * does not stand still either until the clock has caught up, which may take hours: then nobody's timeout would end. It
- * goes on at half the speed, so timeouts are twice as long at most. Owned by the group's loop.
+ * The leader's clock for log entries. It never returns less than an earlier result or than the applied log time, so log
+ * time does not go backward when the wall clock is set back or a node with a slow clock becomes leader. Stopping until
+ * the wall clock catches up could suspend all timeouts for hours, so the clock runs at half speed instead, and timeouts
+ * take at most twice as long. Owned by the group's loop.
  */
 final class LogClock {
     private static final long RECENT_NANOS = 100_000;
@@ -17,21 +17,21 @@ final class LogClock {
     private final LongSupplier nanos;
     private long lastMillis;
     private long readNanos = Long.MIN_VALUE;
-    /** Where it began to go slowly, and what it came to last; not at all if that is not the last time any more. */
+    /** The start of half-speed mode. The mode is active only while {@code slowMillis} equals {@code lastMillis}. */
     private long slowFromMillis;
     private long slowFromNanos;
     private long slowMillis = Long.MIN_VALUE;
 
     /**
-     * @param wallMillis milliseconds since 1970; may be set at any time
-     * @param nanos a clock that only ever runs
+     * @param wallMillis milliseconds since the epoch; may jump at any time
+     * @param nanos a monotonic clock
      */
     LogClock(LongSupplier wallMillis, LongSupplier nanos) {
         this.wallMillis = wallMillis;
         this.nanos = nanos;
     }
 
-    /** The time for an entry that is stamped now, or for a read that is answered now. */
+    /** Returns the current time for stamping an entry or executing a read. */
     long nowMillis() {
         long wall = wallMillis.getAsLong();
         lastMillis = wall < lastMillis ? slowly() : wall;
@@ -49,9 +49,9 @@ final class LogClock {
     }
 
     /**
-     * As {@link #nowMillis}, at most 0.1 ms older: reading the clock costs a tenth of a short command.
+     * Like {@link #nowMillis}, but cached for up to 0.1 ms: reading the clock costs a tenth of a short command.
      *
-     * @param nowNanos now, by a running clock
+     * @param nowNanos the current monotonic time
      */
     long recentMillis(long nowNanos) {
         long passed = nowNanos - readNanos;
@@ -62,7 +62,7 @@ final class LogClock {
         return lastMillis;
     }
 
-    /** An entry of this time was applied. */
+    /** Called when an entry with this log time has been applied. */
     void applied(long logMillis) {
         lastMillis = Math.max(lastMillis, logMillis);
     }

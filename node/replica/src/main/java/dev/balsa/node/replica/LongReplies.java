@@ -11,15 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replies that are too long for one turn of the loop, of reads only: a slice a turn, and no more than the client takes,
- * so that nobody else waits for them and little of them is in memory. Each is of the moment when its read ran, because
- * its value is held. Owned by the group's loop.
+ * Streams read replies that are too long for one loop iteration. Each iteration writes one slice, and only as fast as
+ * the client consumes it, so other clients are not delayed and little of the reply is in memory. The value is pinned,
+ * so the reply reflects the time at which the read ran. Owned by the group's loop.
  */
 public final class LongReplies {
     private static final Logger LOG = LoggerFactory.getLogger(LongReplies.class);
-    /** A writer that had to take a longer element does not stay that large. */
+    /** A writer that has grown beyond this size for a large element is replaced. */
     private static final int KEPT_BYTES = 256 << 10;
-    /** So much may be kept for clients that read a large value, while that changes. */
+    /** The most memory retained for clients that read a large value while it is being modified. */
     private static final long HELD_BACK_MAX_BYTES = 256L << 20;
 
     private final EventLoop loop;
@@ -31,7 +31,7 @@ public final class LongReplies {
         this.loop = loop;
     }
 
-    /** Hears that a value is held no longer: there may be memory to give back. */
+    /** Sets the listener that is called when a value is unpinned, so that memory can be reclaimed. */
     void onEnd(Runnable listener) {
         onEnd = listener;
     }
@@ -40,21 +40,23 @@ public final class LongReplies {
         return open.size();
     }
 
-    /** Sends the beginning of a reply and, as it is asked for, the rest. */
+    /** Sends the start of a reply. The rest is sent on demand. */
     void begin(Request request, RespWriter beginning, SlicedReply rest) {
         LongReply reply = new LongReply(request, rest);
         open.add(reply);
         request.replyPart(beginning.array(), 0, beginning.length(), reply);
     }
 
-    /** Makes all of what is left now: the values are about to go. */
+    /** Completes all open replies immediately, because their values are about to be freed. */
     void finish() {
         while (!open.isEmpty()) {
             open.getLast().finish();
         }
     }
 
-    /** If too much is held back, gives up the replies whose clients do not take them, and closes these connections. */
+    /**
+     * If too much memory is retained, aborts the replies of clients that are not reading and closes their connections.
+     */
     void limit(long deferredBytes) {
         if (deferredBytes <= HELD_BACK_MAX_BYTES) {
             return;
@@ -62,7 +64,7 @@ public final class LongReplies {
         for (LongReply reply : List.copyOf(open)) {
             if (!reply.wanted) {
                 reply.end();
-                reply.request.outcomeUnknown("what it reads has changed too much before the client took the reply");
+                reply.request.outcomeUnknown("the value changed too much before the client read the reply");
             }
         }
     }
@@ -71,7 +73,7 @@ public final class LongReplies {
         private final Request request;
         private final SlicedReply rest;
         private boolean wanted;
-        /** Whether the last slice was not the end. */
+        /** True if more slices follow. */
         private boolean more;
         private boolean ended;
 
@@ -84,7 +86,7 @@ public final class LongReplies {
         public void next() {
             if (loop.inEventLoop()) {
                 wanted = true;
-                // Not execute: a task that puts itself in again keeps the loop from its sockets.
+                // Not execute(): a task that resubmits itself starves socket I/O.
                 var _ = loop.schedule(this::slice, 0, TimeUnit.NANOSECONDS);
             } else {
                 loop.execute(() -> {
@@ -131,15 +133,15 @@ public final class LongReplies {
             request.reply(slice.array(), 0, slice.length());
         }
 
-        /** False if it cannot go on; the client was told, who would wait for ever. */
+        /** Returns false on failure, after failing the request so that the client does not wait forever. */
         private boolean write(RespWriter slice) {
             try {
                 more = rest.next(slice);
                 return true;
             } catch (RuntimeException bug) {
-                LOG.error("a long reply to {} cannot go on", request.spec().name(), bug);
+                LOG.error("failed to produce a long reply to {}", request.spec().name(), bug);
                 end();
-                request.outcomeUnknown("its reply failed");
+                request.outcomeUnknown("the reply failed");
                 return false;
             }
         }

@@ -16,35 +16,35 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that are too long for one entry, on the leader: their bytes go through the log in parts ({@link
- * LongCommand}), one after the other and one at a time, so that the entries of everybody else pass between them and
- * neither disks, links nor heartbeats ever wait for something large.
+ * The leader's handling of writes that are too long for one entry. Their bytes are replicated in parts
+ * ({@link LongCommand}), one write and one part at a time, so that other clients' entries interleave and no disk write,
+ * link or heartbeat waits behind a large message.
  *
- * <p>Members of an older version do not know parts, and stop when they meet one. So all are asked first, and as long
- * as one cannot read them, or was never heard, a write goes as one entry, up to what a message between nodes may
- * hold. Owned by the group's loop.
+ * <p>Members of an older release do not know parts and stop when they read one, so all members are queried first. While
+ * any member cannot read parts or has never responded, a write is sent as one entry, up to the size limit of a message
+ * between nodes. Owned by the group's loop.
  */
 final class LongWrites {
-    /** A command beyond this goes in parts. */
+    /** A larger command is sent in parts. */
     static final int WHOLE_MAX_BYTES = 1 << 20;
 
-    /** What older members can be sent as one entry. */
+    /** The largest entry that members of an older release accept. */
     static final int OLD_MAX_BYTES = 63 << 20;
 
     private static final int PART_BYTES = 512 << 10;
 
-    /** Those whose clients are gone wait here, too. */
+    /** Limits the queued long writes, which include those of disconnected clients. */
     private static final long HELD_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** One of them. */
+    /** One long write. */
     static final class Write {
         final Request request;
         final Args args;
         final long id;
         private int sent;
-        /** Whether a question, a part or the last word is on its way. */
+        /** True while a version query, a part or the final command is in flight. */
         private boolean busy;
         private boolean running;
 
@@ -58,13 +58,13 @@ final class LongWrites {
             return args.end() - args.start();
         }
 
-        /** What stands for it in the entry where it runs. */
+        /** Returns the final command, which represents this write in the entry that executes it. */
         Args lastWord() {
             return CommandParts.lastWord(id);
         }
     }
 
-    /** A part on its way. */
+    /** A part in flight. */
     final class Part implements Proposal {
         private final Write write;
 
@@ -76,7 +76,7 @@ final class LongWrites {
         public void failed(RaftFailure failure) {
             group.applied.execute(() -> {
                 if (write == current) {
-                    // Whatever became of the part, its command does not run.
+                    // Whether or not the part is committed, its command will not run.
                     finished(write);
                     group.runner.state().longCommand().share(0, null);
                     group.refusals.one(write.request, write.args, failure);
@@ -85,7 +85,7 @@ final class LongWrites {
             });
         }
 
-        /** It has been applied here. */
+        /** Called when the part has been applied on this replica. */
         void applied() {
             if (write == current) {
                 write.busy = false;
@@ -121,15 +121,15 @@ final class LongWrites {
         goOn();
     }
 
-    /** Whether an entry is on its way that {@link InFlightProposals} does not know of. */
+    /** Returns whether an entry is in flight that {@link InFlightProposals} does not track. */
     boolean inFlight() {
         Write write = current;
         return write != null && write.busy && !write.running;
     }
 
-    /** Goes on if that is possible now. */
+    /** Takes the next step, if one is possible. */
     void goOn() {
-        proposals.signalIfIdle(); // A part may have ended just now.
+        proposals.signalIfIdle(); // A part may have just completed.
         RaftGroup log = proposals.mayPropose() ? group.raft : null;
         for (Write write = next(); log != null && write != null; write = next()) {
             write.busy = true;
@@ -146,7 +146,7 @@ final class LongWrites {
         }
     }
 
-    /** The one that is to go on now, if any is. */
+    /** Returns the write that can take its next step, or null. */
     private @Nullable Write next() {
         Write write = current;
         if (write == null) {
@@ -168,7 +168,7 @@ final class LongWrites {
     }
 
     private boolean isUnderstood(MemberFormats formats) {
-        // Who does not answer has read parts before, if there ever were any.
+        // If parts have ever been used, an unreachable member is known to support them.
         return formats.lowest() >= Feature.LONG_COMMANDS.format()
                 && (formats.complete() || group.runner.state().longCommand().everUsed());
     }
@@ -180,9 +180,9 @@ final class LongWrites {
         }
         finished(write);
         if (write.bytes() > OLD_MAX_BYTES) {
-            Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes: while a member of its group runs"
-                    + " an older version of Balsa, is at level 1 (balsa cluster level), or has not been heard since"
-                    + " this node leads, " + OLD_MAX_BYTES + " are possible");
+            Refusals.error(write.request, "ERR command of " + write.bytes() + " bytes exceeds the limit of "
+                    + OLD_MAX_BYTES + " that applies while a member of its group runs an older release, is at cluster"
+                    + " version 1 (see 'balsa cluster finalize-upgrade'), or has not responded to this leader");
         } else {
             proposals.add(write.request, write.args);
         }
@@ -202,7 +202,7 @@ final class LongWrites {
         log.propose(entry.finish(group.clock.nowMillis(), group.seeds.next()), new Part(write));
     }
 
-    /** It has run, or its last word has failed: its request has been told. */
+    /** Called when the write has run or its final command has failed. Its request has been answered. */
     void ended(Write write) {
         if (write == current) {
             finished(write);
@@ -210,7 +210,7 @@ final class LongWrites {
         }
     }
 
-    /** This replica leads no longer: none of these has run, but for one whose last word is on its way. */
+    /** Called when this replica steps down. Fails all writes, except one whose final command is in flight. */
     void stop(RaftFailure why) {
         Write write = current;
         current = null;

@@ -9,8 +9,8 @@ import java.lang.invoke.MethodType;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has an event loop read its sockets and run its tasks in the middle of a task, as Netty does between two. Netty keeps
- * these steps for its own loops, so they are called by name. Stateless.
+ * Makes an event loop process socket I/O and queued tasks from within a task, as Netty does between tasks. Netty does
+ * not make these steps public, so they are called through method handles. Stateless.
  */
 final class LoopTurn {
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -26,16 +26,16 @@ final class LoopTurn {
                     : SingleThreadEventExecutor.class;
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVirtual(owner, name, type);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Netty has other event loops", e);
+            throw new IllegalStateException("unsupported Netty version: event loop method not found", e);
         }
     }
 
-    /** One turn, which waits for nothing. Called in a task of the loop; not while it reads a socket. */
+    /** Runs one non-blocking iteration. Must be called from a task of the loop, not from a socket read. */
     static void take(EventLoop loop) {
         if (!(loop instanceof SingleThreadIoEventLoop own) || !loop.inEventLoop()) {
             return;
         }
-        // With a task at hand it does not wait for sockets.
+        // With a pending task, the selector does not block.
         loop.execute(LoopTurn::nothing);
         try {
             var _ = (int) READ.invoke(own);
@@ -43,7 +43,7 @@ final class LoopTurn {
         } catch (RuntimeException | Error failure) {
             throw failure;
         } catch (Throwable checked) {
-            throw new IllegalStateException("a turn of the event loop failed", checked);
+            throw new IllegalStateException("a nested event loop iteration failed", checked);
         }
     }
 

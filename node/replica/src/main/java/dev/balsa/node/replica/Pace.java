@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps a snapshot out of the way of the log on the same disk and cores: written no faster than allowed, and synced in
- * pieces, so that no fsync of the log has to wait for hundreds of megabytes of it. Owned by the writing thread.
+ * Limits the impact of a snapshot on the log, which shares its disk and cores. The snapshot is rate-limited and synced
+ * incrementally, so that no fsync of the log waits for hundreds of megabytes. Owned by the writing thread.
  */
 public final class Pace implements RdbProgress {
     private static final long SYNC_BYTES = 4L << 20;

@@ -66,7 +66,7 @@ final class ProposalQueue {
         scheduleFlush();
     }
 
-    /** Adds the command that runs a long write whose parts the log has. */
+    /** Adds the command that executes a long write whose parts are in the log. */
     void addLastPart(LongWrites.Write write) {
         Batch batch = group.batches.take();
         batch.addLong(write);
@@ -104,7 +104,8 @@ final class ProposalQueue {
     void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
-            group.loop.execute(flush); // After the sockets of this turn, so that their commands share an entry.
+            // Runs after this iteration's socket reads, so that their commands share an entry.
+            group.loop.execute(flush);
         }
     }
 
@@ -135,9 +136,9 @@ final class ProposalQueue {
     }
 
     /**
-     * Retries a read that has met a key which has expired by the clock but not by the log. The log time must advance
+     * Retries a read that found a key which has expired by the clock but not by the log time. The log time must advance
      * first, so that the key stays expired after a failover to a node with a slow clock. The read runs again before the
-     * entry in flight if that entry's time is late enough, or else behind a tick ahead of the queue. A read from
+     * entry in flight if that entry's time is late enough, or else after a tick at the head of the queue. A read from
      * between the writes of its connection always runs before the entry in flight, which may hold the next write.
      */
     private void retryAfterTick(Request request, Args args) {

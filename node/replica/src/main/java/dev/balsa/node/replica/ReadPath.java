@@ -3,7 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 
-/** Chooses how a linearizable read runs: inside a batch of writes, at once, or after a ReadIndex round. */
+/** Chooses how a linearizable read runs: inside a batch of writes, immediately, or after a ReadIndex round. */
 record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, Housekeeping housekeeping) {
     void accept(Request request, Args args) {
         boolean leads = group.leads();

@@ -1,14 +1,13 @@
 package dev.balsa.node.replica;
 
 /**
- * Reads that share one barrier. Answered once: by the ReadIndex round that was started for them, or, if it comes first,
- * by a committed entry that was proposed after they had arrived (its commit proves the same: this replica still led
- * then). The latter keeps a connection's order: a write never overtakes a read that was sent before it. Owned by the
- * group's loop.
+ * Reads that share one barrier. They are answered once, by whichever comes first: their ReadIndex round, or the commit
+ * of an entry that was proposed after they arrived, which equally proves that this replica was still the leader. The
+ * second case preserves a connection's order: a write never overtakes an earlier read. Owned by the group's loop.
  */
 final class ReadRound {
     final Batch reads;
-    /** Whether no ReadIndex round is out for it any more, so that only an entry in flight can answer it. */
+    /** True if no ReadIndex round is pending for these reads, so that only an entry in flight can confirm them. */
     final boolean leftToEntry;
 
     boolean answered;

@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Linearizable reads by ReadIndex (Raft thesis, section 6.4). Reads that arrive while a ReadIndex round is out wait for
- * the next one, and all reads of a round share it. A read shares only a round that began after it arrived. Owned by the
- * group's loop.
+ * Linearizable reads by ReadIndex (Raft thesis, section 6.4). Reads that arrive while a ReadIndex round is in flight
+ * wait for the next round and share it. A read joins only a round that starts after it arrived. Owned by the group's
+ * loop.
  *
- * <p>A round begins as soon as the one before is over and the loop's turn ends, with what there is. To wait for the
- * clients that were just answered makes larger rounds, saves CPU, and is slower: nothing happens meanwhile.
+ * <p>A round starts as soon as the previous round and the loop iteration have ended. Waiting for the clients that were
+ * just answered would make rounds larger and save CPU, but is slower, because the node is idle during the wait.
  */
 final class ReadRounds {
     private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);
@@ -29,14 +29,14 @@ final class ReadRounds {
     private final Runnable onRoundEnd;
     private final Lookahead lookahead = new Lookahead();
     private Batch waiting;
-    /** Arrived before an entry was proposed, not yet in a round. */
+    /** Reads that arrived before an entry was proposed and are not yet in a round. */
     private List<ReadRound> sealed = new ArrayList<>();
-    /** In the round that is out; empty = none is. */
+    /** The reads of the round in flight; empty if there is none. */
     private List<ReadRound> out = new ArrayList<>();
     private boolean roundOut;
 
     /**
-     * @param onExpiredKey takes a read that has met a key which has expired by the clock but not by the log
+     * @param onExpiredKey receives a read that found a key which has expired by the clock but not by the log time
      * @param onRoundEnd called when the next round may start
      */
     ReadRounds(GroupContext group, BiConsumer<Request, Args> onExpiredKey, Runnable onRoundEnd) {
@@ -89,13 +89,13 @@ final class ReadRounds {
         return !waiting.isEmpty() || !sealed.isEmpty();
     }
 
-    /** Starts a round for everything that waits, unless one is out. */
+    /** Starts a round for all waiting reads, unless one is in flight. */
     void startIfPossible(RaftGroup raft) {
         if (roundOut) {
             return;
         }
         seal();
-        // An entry that was committed meanwhile has answered these.
+        // An entry that was committed in the meantime has confirmed these.
         sealed.removeIf(round -> round.answered);
         if (sealed.isEmpty()) {
             return;
@@ -117,10 +117,7 @@ final class ReadRounds {
         });
     }
 
-    /**
-     * All reads that have arrived and are not answered: an entry that is proposed now may answer them when it is
-     * committed.
-     */
+    /** Returns all unanswered reads. The commit of an entry that is proposed now can confirm them. */
     List<ReadRound> unanswered() {
         seal();
         if (sealed.isEmpty() && out.isEmpty()) {
@@ -136,7 +133,7 @@ final class ReadRounds {
         return all;
     }
 
-    /** Answers reads with the state as it is: the caller has set the time and knows that leadership is confirmed. */
+    /** Executes reads on the current state. The caller has set the time and confirmed leadership. */
     void answer(List<ReadRound> rounds) {
         for (ReadRound round : rounds) {
             if (!round.answered) {
@@ -154,8 +151,8 @@ final class ReadRounds {
     }
 
     private void roundReady(List<ReadRound> round) {
-        // A follower answers by log time alone: only the leader can move the log on when a key is due by the clock. So
-        // who wants the leader's answer, and finds that it has stepped down meanwhile, asks the next one.
+        // A follower reads at the log time, because only the leader can advance it when a key has expired by the clock.
+        // So if this replica has stepped down, reads that require the leader are redirected.
         boolean leads = group.leads();
         runner.beginReads(leads ? group.clock.nowMillis() : runner.logMillis());
         for (ReadRound part : round) {
@@ -178,7 +175,7 @@ final class ReadRounds {
         onRoundEnd.run();
     }
 
-    /** @param all false = only those that a follower may serve */
+    /** @param all false to execute only the reads that a follower may serve */
     private void run(Batch reads, boolean all) {
         lookAhead(reads);
         runner.starts(0);
@@ -190,7 +187,7 @@ final class ReadRounds {
             try {
                 answer(request, args, all);
             } catch (RuntimeException | Error bug) {
-                // Those behind it want an answer, too.
+                // The remaining reads must still be answered.
                 LOG.error("a read failed: {}", request.spec().name(), bug);
                 giveUp(request);
             }
@@ -221,7 +218,7 @@ final class ReadRounds {
         try {
             request.outcomeUnknown("its execution failed");
         } catch (IllegalStateException answered) {
-            LOG.debug("it had been answered", answered);
+            LOG.debug("the failed read had already been answered", answered);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Tells requests why they were not carried out. Owned by the group's loop. */
+/** Fails requests with the reason why they were not executed. Owned by the group's loop. */
 final class Refusals {
     private final GroupEnvironment environment;
 
@@ -19,17 +19,17 @@ final class Refusals {
         this.environment = environment;
     }
 
-    /** @param data the entry made of the batch's writes; null if it has none */
+    /** @param data the entry that holds the batch's writes, or null if there are none */
     void all(Batch batch, @Nullable ByteBuffer data, RaftFailure failure) {
         new BatchRefusal(batch, data, of(failure), failure).rejectAll();
     }
 
-    /** One that has not been executed and never will be, whatever became of the entry that failed. */
+    /** Fails a request that was not and will not be executed, whatever the outcome of the failed entry. */
     void one(Request request, Args args, RaftFailure failure) {
         request.notExecuted(of(failure), args);
     }
 
-    /** @param leader Raft address of who leads, as far as is known */
+    /** @param leader the Raft address of the leader, if known */
     void notLeader(Request request, Args args, @Nullable String leader) {
         request.notExecuted(new Refusal.NotLeader(environment.clusterAddress(leader)), args);
     }
@@ -58,7 +58,7 @@ final class Refusals {
         request.notExecuted(locked ? new Refusal.Busy(SlotLockQueue.LOCKED) : new Refusal.Migrating(slot), args);
     }
 
-    /** No heap holds the reply. */
+    /** Fails a request whose reply does not fit in the heap. */
     static void tooLong(Request request) {
         if (request.spec().isWrite()) {
             request.outcomeUnknown("there is no memory for its reply");
@@ -68,12 +68,12 @@ final class Refusals {
         }
     }
 
-    /** A write is longer than the limit. */
+    /** Rejects a write that exceeds the size limit. */
     static void tooLong(Request request, int bytes, int most) {
         error(request, "ERR command of " + bytes + " bytes is larger than command-max-bytes (" + most + ")");
     }
 
-    /** Answers with an error. */
+    /** Replies with an error. */
     static void error(Request request, String line) {
         byte[] bytes = ("-" + line + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
         request.reply(bytes, 0, bytes.length);

@@ -79,7 +79,8 @@ public final class Removals implements KeyspaceListener {
     public void failed(String command, RuntimeException why) {
         failures++;
         if (failed.add(command)) {
-            LOG.error("command {} failed; what else it fails for is only counted", command, why);
+            LOG.error("command {} failed with an internal error; further failures of this command are counted but not"
+                    + " logged", command, why);
         }
     }
 
@@ -95,7 +96,7 @@ public final class Removals implements KeyspaceListener {
         return freedLater;
     }
 
-    /** Commands that failed for a fault in their code. */
+    /** Returns the number of commands that failed with an internal error. */
     public long failures() {
         return failures;
     }

@@ -33,15 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of one group's replica in this process, and the operations that other threads may ask of it. Every
- * access to the state runs on the group's loop.
+ * The life cycle of one group's replica in this process, and the operations that other threads may call. Every access
+ * to the state runs on the group's loop.
  */
 public final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     /**
-     * Entries in flight take milliseconds; if they do not, a disk or a network stands still, and this is no time to
-     * move.
+     * Entries in flight normally take milliseconds. If not, a disk or the network has stalled, and the transfer is
+     * abandoned.
      */
     private static final long QUIET_MAX_MILLIS = 500;
 
@@ -64,10 +64,10 @@ public final class Replica implements AutoCloseable {
     private volatile ClusterMetadata cluster = ClusterMetadata.NONE;
 
     /**
-     * What the replicas of a process share.
+     * The services that the replicas of a process share.
      *
      * @param background one thread that writes snapshots and computes digests
-     * @param onFailure ends the process
+     * @param onFailure terminates the process
      */
     public record Surroundings(
             GroupEnvironment environment,
@@ -118,7 +118,7 @@ public final class Replica implements AutoCloseable {
         this.census = new KeyCensus(loop, slots::keyspace, slots::leads, () -> !slots.scripts().isRunning());
     }
 
-    /** Returns what the log of this replica must be started with. */
+    /** Returns the state machine with which the log of this replica must be started. */
     public StateMachine machine() {
         return machine;
     }
@@ -174,7 +174,7 @@ public final class Replica implements AutoCloseable {
         return slots.runner().listeners();
     }
 
-    /** Makes the commits of cross-group transactions wait, or lets them continue. */
+    /** Pauses or resumes the commits of cross-group transactions. */
     public void pauseCommits(boolean paused) {
         loop().execute(() -> slots.locks().commitsWait(paused));
     }
@@ -191,17 +191,17 @@ public final class Replica implements AutoCloseable {
         return slots.runner().times;
     }
 
-    /** Returns the statistics: as of now on the group's own loop, up to a tenth of a second old elsewhere. */
+    /** Returns the statistics. They are current on the group's loop, and up to 100 ms old on other threads. */
     public GroupStats stats() {
         return loop().inEventLoop() ? GroupStats.of(slots.runner()) : stats;
     }
 
-    /** Bytes of keys, values and tables; a little behind on other threads than the group's loop. */
+    /** Returns the bytes used by keys, values and tables. Slightly stale off the group's loop. */
     public long usedBytes() {
         return loop().inEventLoop() ? state().usedBytes() : stats.usedBytes();
     }
 
-    /** Those of {@link #usedBytes} that are not about to be given back. */
+    /** Returns {@link #usedBytes} without the memory that is about to be freed. */
     public long neededBytes() {
         if (loop().inEventLoop()) {
             return state().usedBytes() - slots.keyspace().leavingBytes();
@@ -210,17 +210,17 @@ public final class Replica implements AutoCloseable {
         return seen.usedBytes() - seen.leavingBytes();
     }
 
-    /** What its tables count for in their {@link HeapShare}; unless {@code exactly} is possible, a little behind. */
+    /** Returns the bytes charged to the {@link HeapShare}. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
         return exactly && loop().inEventLoop() ? HeapShare.neededBy(slots.keyspace()) : stats.heapBytes();
     }
 
-    /** The policy of eviction may have changed. */
+    /** Called when the eviction settings may have changed. */
     public void evictionChanged() {
         loop().execute(slots::evictionChanged);
     }
 
-    /** Whether dead keys are removed from memory without being touched; no reply depends on it. */
+    /** Sets whether expired keys are removed from memory without being accessed. No reply depends on this. */
     public void expiry(Expiry when) {
         loop().execute(() -> slots.housekeeping().expiry(when));
     }
@@ -238,7 +238,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Calls the watcher on the group's loop: at once, and at most a tenth of a second after each change. */
+    /** Calls the watcher on the group's loop: immediately, and at most 100 ms after each change. */
     public void watchMetadata(Consumer<ClusterMetadata> watcher) {
         loop().execute(() -> {
             publish();
@@ -247,7 +247,7 @@ public final class Replica implements AutoCloseable {
         });
     }
 
-    /** Returns the cluster metadata, which only group 0 has. The value may be a tenth of a second old. */
+    /** Returns the cluster metadata, which only the metadata group has. The value may be 100 ms old. */
     public ClusterMetadata cluster() {
         return cluster;
     }
@@ -264,7 +264,7 @@ public final class Replica implements AutoCloseable {
             @Override
             public void failed(RaftFailure failure) {
                 answer.completeExceptionally(
-                        new IllegalStateException("group " + spec.id() + " does not answer: " + failure));
+                        new IllegalStateException("group " + spec.id() + " is unavailable: " + failure));
             }
         });
         return answer;
@@ -287,27 +287,27 @@ public final class Replica implements AutoCloseable {
         });
     }
 
-    /** Whether what is committed has long been waiting to be applied, as after a start. */
+    /** Returns whether committed entries have long been waiting to be applied, as after a restart. */
     public boolean isBehind() {
         return machine.isBehind();
     }
 
-    /** What its clients have it do. */
+    /** Returns the client load on this replica. */
     public GroupLoad load() {
         return load;
     }
 
-    /** Counts the changes of its slots; 0: there was none. A little behind. */
+    /** Returns the number of changes to the group's slots. Slightly stale. */
     public int slotsVersion() {
         return stats.slotsVersion();
     }
 
-    /** The slots that the group has, a little behind; not to be changed. */
+    /** Returns the slots that the group owns. Slightly stale; the caller must not modify the set. */
     public BitSet heldSlots() {
         return held;
     }
 
-    /** Calls the listener on the group's loop: at once, and whenever slots have arrived. */
+    /** Calls the listener on the group's loop: immediately, and whenever slots have arrived. */
     public void onSlots(SlotStates.Listener listener) {
         loop().execute(() -> {
             slotsListener = listener;
@@ -316,12 +316,11 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Hands leadership to another member, between two entries: writes wait meanwhile, and none of them loses its
-     * outcome.
+     * Transfers leadership to another member. Writes are paused first, so that none ends with an unknown outcome.
      *
-     * @param raftAddress of the member
-     * @return true when another leads; false or a failure when this one goes on, also while it is being handed over
-     *     already
+     * @param raftAddress the address of the new leader
+     * @return true once another member leads; false or a failure if this one remains leader or a transfer is already in
+     *     progress
      */
     public CompletableFuture<Boolean> transferLeadership(String raftAddress) {
         if (!transferringLeadership.compareAndSet(false, true)) {
@@ -335,10 +334,7 @@ public final class Replica implements AutoCloseable {
                 }, loop());
     }
 
-    /**
-     * Raft address of the member to hand over to: of those who may lead and are alive the one that has most of the log;
-     * null: there is none.
-     */
+    /** Returns the Raft address of the live, eligible member with the longest log, or null if there is none. */
     public @Nullable String successor(Predicate<String> may) {
         return raft.status().followers().stream()
                 .filter(follower -> follower.alive() && may.test(follower.peer()))
@@ -347,7 +343,7 @@ public final class Replica implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Writes that come wait from now on. Completes when the outcome of all before is known. */
+    /** Queues new writes. The future completes when the outcome of all earlier writes is known. */
     public CompletableFuture<Void> pauseWrites() {
         CompletableFuture<Void> quiet = new CompletableFuture<>();
         loop().execute(() -> slots.quiesce(quiet));
@@ -361,7 +357,7 @@ public final class Replica implements AutoCloseable {
 
     // -- snapshots ------------------------------------------------------------------------------------------------
 
-    /** Takes a snapshot and compacts the log; joins the one being written if there is one. */
+    /** Takes a snapshot and compacts the log, or joins the snapshot in progress. */
     public CompletableFuture<Void> save() {
         return saved.joinOrStart(() -> raft.snapshot());
     }
@@ -375,12 +371,12 @@ public final class Replica implements AutoCloseable {
         });
     }
 
-    /** This node's settings have changed. */
+    /** Called when this node's settings have changed. */
     public void shareSettings() {
         loop().execute(slots::shareSettings);
     }
 
-    /** CONFIG RESETSTAT. */
+    /** Implements CONFIG RESETSTAT. */
     public void resetCounts() {
         loop().execute(() -> {
             slots.runner().resetCounts();
@@ -388,22 +384,20 @@ public final class Replica implements AutoCloseable {
         });
     }
 
-    // -- looking at the data --------------------------------------------------------------------------------------
+    // -- inspecting the data --------------------------------------------------------------------------------------
 
-    /** Waits until this replica leads: only sensible in a group of one. */
+    /** Waits until this replica is the leader. Useful only in a single-member group. */
     public void awaitLeadership() {
         leading.join();
     }
 
-    /**
-     * A digest of all live keys and values, and the index that it is the state after. Fails while another view is being
-     * read.
-     */
+    /** Computes a digest of all live keys and values at the applied index. Fails while another view is open. */
     public CompletableFuture<Digest> digest() {
         CompletableFuture<Digest> result = new CompletableFuture<>();
         loop().execute(() -> {
             if (slots.scripts().isRunning() || !views.tryOpen()) {
-                result.completeExceptionally(new IllegalStateException("a script runs, or a snapshot is being written: try again"));
+                result.completeExceptionally(new IllegalStateException(
+                        "a script or a snapshot is in progress: try again"));
                 return;
             }
             long index = slots.runner().appliedIndex();
@@ -427,16 +421,16 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * A view of the data between two entries. Fails while another view is being read: try again.
+     * Opens a view of the data between two entries. Fails while another view is open; the caller should retry.
      *
-     * @param moment runs on the group's loop at the same moment
+     * @param moment runs on the group's loop, atomically with the creation of the view
      */
     public CompletableFuture<View> view(Runnable moment) {
         CompletableFuture<View> result = new CompletableFuture<>();
         loop().execute(() -> {
             if (slots.scripts().isRunning() || !views.tryOpen()) {
                 result.completeExceptionally(
-                        new IllegalStateException("a script runs, or a snapshot is being written"));
+                        new IllegalStateException("a script or a snapshot is in progress"));
                 return;
             }
             StateSnapshot data = state().snapshot();
@@ -450,10 +444,10 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Read by one thread, which closes it.
+     * A point-in-time view of the data. One thread reads and closes it.
      *
-     * @param usedBytes that the data take in memory
-     * @param end gives it back
+     * @param usedBytes the size of the data in memory
+     * @param end releases the view
      */
     public record View(int group, StateSnapshot state, long usedBytes, Runnable end) implements AutoCloseable {
         @Override
@@ -462,25 +456,25 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** @param index the applied index that {@code hex} is the state after */
+    /** @param index the applied index at which {@code hex} was computed */
     public record Digest(long index, String hex) {}
 
-    /** Which keys take the memory, as far as that is known; null where the group is not led. */
+    /** Returns the available statistics on memory use by key, or null if this replica is not the leader. */
     public CompletableFuture<@Nullable KeyCounts> keyCounts() {
         return onLoop(census::counts);
     }
 
-    /** What was known when all keys were counted last; null: never, or the group is not led here. */
+    /** Returns the result of the last complete key scan, or null if there is none or this replica is not the leader. */
     public @Nullable KeyCounts lastKeyCounts() {
         return census.lastCounts();
     }
 
-    /** Number of keys of a slot in database 0. */
+    /** Returns the number of keys of a slot in database 0. */
     public CompletableFuture<Long> countKeysInSlot(int slot) {
         return onLoop(() -> (long) slots.keyspace().database(0).sizeOfSlot(slot));
     }
 
-    /** At most {@code count} keys of a slot in database 0. */
+    /** Returns at most {@code count} keys of a slot in database 0. */
     public CompletableFuture<List<byte[]>> keysInSlot(int slot, int count) {
         return onLoop(() -> {
             List<byte[]> keys = new ArrayList<>();
@@ -504,7 +498,7 @@ public final class Replica implements AutoCloseable {
         return CompletableFuture.supplyAsync(work, loop());
     }
 
-    /** Closes a replica whose group has ended: who still waits for an answer asks another group. */
+    /** Closes a replica whose group was removed. Pending requests are refused, so that they are routed again. */
     public void end() {
         loop().submit(slots::leaderStop).syncUninterruptibly();
         close();

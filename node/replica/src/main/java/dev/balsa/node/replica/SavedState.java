@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of a group's snapshots, for INFO, LASTSAVE and BGSAVE. Thread-safe by its lock. */
+/** The status of a group's snapshots, for INFO, LASTSAVE and BGSAVE. Thread-safe (synchronized). */
 public final class SavedState {
     private long lastMillis = System.currentTimeMillis();
     private boolean lastOk = true;
@@ -16,12 +16,11 @@ public final class SavedState {
     private @Nullable CompletableFuture<Void> running;
 
     /**
-     * @param lastMillis when the newest was finished, milliseconds since 1970; the start of the process if there is
-     *     none
-     * @param lastTookMillis -1 = none yet
-     * @param runningSinceMillis when the one being written was begun, 0 = none is
-     * @param writesAtLast commands applied when the newest was begun
-     * @param count written by this process
+     * @param lastMillis the end of the last snapshot in milliseconds since the epoch, or the process start if none
+     * @param lastTookMillis its duration, or -1 if there was none
+     * @param runningSinceMillis the start of the snapshot in progress, or 0 if there is none
+     * @param writesAtLast the number of writes applied when the last snapshot started
+     * @param count the number of snapshots written by this process
      */
     public record View(long lastMillis, boolean lastOk, long lastTookMillis, long runningSinceMillis, long writesAtLast,
             long count) {}
@@ -30,7 +29,7 @@ public final class SavedState {
         return new View(lastMillis, lastOk, lastTookMillis, runningSinceMillis, writesAtLast, count);
     }
 
-    /** The snapshot that runs, or a new one. */
+    /** Returns the snapshot in progress, or starts a new one. */
     public synchronized CompletableFuture<Void> joinOrStart(Supplier<CompletableFuture<Void>> start) {
         CompletableFuture<Void> now = running;
         if (now == null || now.isDone()) {
@@ -40,7 +39,7 @@ public final class SavedState {
         return now;
     }
 
-    /** Whether a snapshot is being written, or is not in place yet. */
+    /** Returns whether a snapshot is being written or is not yet installed. */
     public synchronized boolean isUnderWay() {
         return running != null && !running.isDone();
     }

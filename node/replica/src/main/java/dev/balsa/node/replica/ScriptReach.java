@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What scripts of one replica reach beside the keyspace. Owned by the group's loop. */
+/** The environment of one replica's scripts, apart from the keyspace. Owned by the group's loop. */
 final class ScriptReach implements Scripting.Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger("scripts");
 
@@ -36,40 +36,38 @@ final class ScriptReach implements Scripting.Surroundings {
     private boolean fromLog;
     private SlotStates states = new SlotStates();
 
-    /** For a group whose scripts' messages nobody hears. */
+    /** Creates an environment that discards the messages of scripts. */
     ScriptReach(List<SlotRange> owned) {
         this(owned, MessageSink.NONE);
     }
 
-    /** @param owned slots of the group */
+    /** @param owned the slots of the group */
     ScriptReach(List<SlotRange> owned, MessageSink messages) {
         this.messages = messages;
         owned.forEach(range -> slots.set(range.first(), range.last() + 1));
         all = slots.cardinality() == Slots.COUNT;
     }
 
-    /** Whether a command may run a script or a function, reading ones and those of a transaction, too. */
+    /** Returns whether a command may run a script or function, including read-only ones and those in a transaction. */
     static boolean mayTakeLong(CommandSpec spec) {
         return spec.has(CommandFlag.NOSCRIPT)
                 && (spec.has(CommandFlag.MOVABLEKEYS) || InternalCommand.EXEC_READ.is(spec.name()));
     }
 
-    /**
-     * The command of a script as it goes into the log when there is no memory left: what it may write depends on it.
-     */
+    /** Wraps a script command to record in the log that memory is full, which restricts the writes of the script. */
     static Args withoutMemory(Args args) {
         return InternalCommand.WITHOUT_MEMORY.args(RequestBytes.words(args));
     }
 
-    /** Who looks after scripts that run for long. */
+    /** Sets the supervisor of long-running scripts. */
     void watch(ScriptWatch by) {
         watch = by;
     }
 
     /**
-     * Whose command runs; null if nobody gets its reply: of all replicas, the one that answers publishes.
+     * Sets the current request, or null if this replica does not reply. Only the replica that replies publishes.
      *
-     * @param logged whether all replicas run it
+     * @param logged whether all replicas run the command
      */
     void answers(@Nullable Request request, boolean logged) {
         answered = request;
@@ -128,11 +126,11 @@ final class ScriptReach implements Scripting.Surroundings {
         try {
             messages.denied(reason, object, user, request.clientId());
         } catch (RuntimeException bug) {
-            LOG.error("a denial could not be noted", bug);
+            LOG.error("cannot record a script's ACL denial in the ACL log", bug);
         }
     }
 
-    /** Which slots the group has, once some have moved. */
+    /** Sets the slot states, which replace the initial slots after the first migration. */
     void slots(SlotStates now) {
         states = now;
     }
@@ -182,8 +180,8 @@ final class ScriptReach implements Scripting.Surroundings {
         try {
             messages.publish(shard, channel, message);
         } catch (RuntimeException bug) {
-            // Only this replica publishes: the script must not hear of it.
-            LOG.error("PUBLISH of a script failed", bug);
+            // Only this replica publishes, so the script must not observe the failure.
+            LOG.error("PUBLISH from a script failed", bug);
         }
     }
 

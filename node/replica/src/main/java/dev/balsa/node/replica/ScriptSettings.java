@@ -2,19 +2,19 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.state.ScriptLimits;
 
-/** What scripts ask of their surroundings. Thread-safe. */
+/** The node's settings and services for scripts. Thread-safe. */
 public interface ScriptSettings {
-    /** What this node's configuration says scripts may use. */
+    /** Returns the script limits in this node's configuration. */
     default ScriptLimits scriptLimits() {
         return ScriptLimits.DEFAULT;
     }
 
-    /** So long a script may run before others hear BUSY, and can end it; 0: for ever. */
+    /** Returns how long a script may run before other clients get BUSY and can kill it; 0 = no limit. */
     default long busyReplyMillis() {
         return 5000;
     }
 
-    /** Where messages go that scripts publish. */
+    /** Returns the destination of the messages that scripts publish. */
     default MessageSink messages() {
         return MessageSink.NONE;
     }

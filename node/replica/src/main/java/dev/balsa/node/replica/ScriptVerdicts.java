@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log says to scripts that run: whether they may write, or are ended, and what they have asked about the node.
- * The first word on each counts. It stands behind the script in the log, so it is taken note of as soon as it is
- * committed. Thread-safe by its lock.
+ * The verdicts that the log delivers to running scripts: permission to write or a kill, and the replies to queries
+ * about the node. The first verdict on each question wins. A verdict follows its script in the log, so it is recorded
+ * when it is committed, before it is applied. Thread-safe (synchronized).
  */
 public final class ScriptVerdicts {
-    /** A script that has used so many before it writes for the first time has to ask: about half a second. */
+    /** A script that runs this many instructions (about half a second) before its first write needs a verdict. */
     public static final long UNASKED_INSTRUCTIONS = 100_000_000;
 
-    /** In place of a call's number: the word is on the script itself. */
+    /** The call number of the verdict on the script itself. */
     static final long MAY_WRITE = 0;
 
     private static final byte[] GO = {'G', 'O'};
@@ -33,17 +33,17 @@ public final class ScriptVerdicts {
 
     private record Asked(long script, long call) {}
 
-    /** An entry that says whether a script may write. */
+    /** Builds an entry that decides whether a script may write. */
     static ByteBuffer entry(long script, boolean mayWrite, long millis, long seed) {
         return entry(millis, seed, script, word(mayWrite));
     }
 
-    /** An entry that says what a call of a script replies. */
+    /** Builds an entry that holds the reply to one call of a script. */
     static ByteBuffer answer(long script, long call, byte[] reply, long millis, long seed) {
         return entry(millis, seed, script, reply, call);
     }
 
-    /** What says that a script may, or may not. */
+    /** Encodes a verdict as GO or KILL. */
     static byte[] word(boolean may) {
         return may ? GO : KILL;
     }
@@ -60,7 +60,7 @@ public final class ScriptVerdicts {
         return entry.finish(millis, seed);
     }
 
-    /** An entry is committed; its turn has not come. */
+    /** Called when an entry is committed, before it is applied. */
     public void committed(ByteBuffer entry) {
         if (EntryReader.isVerdict(entry)) {
             onEntry(entry);
@@ -74,7 +74,7 @@ public final class ScriptVerdicts {
         }
     }
 
-    /** Its turn has come: the script is over. */
+    /** Called when an entry is applied, at which point its script has ended. */
     void applied(ByteBuffer entry) {
         if (EntryReader.isVerdict(entry)) {
             forget(entry);
@@ -95,30 +95,32 @@ public final class ScriptVerdicts {
         return new Asked(Long.parseLong(args.text(2)), args.count() == 4 ? MAY_WRITE : Long.parseLong(args.text(4)));
     }
 
-    /** Whether a script may write; null: nothing was said yet. */
+    /** Returns whether a script may write, or null if there is no verdict yet. */
     public synchronized @Nullable Boolean on(long script) {
         byte[] word = heard.get(new Asked(script, MAY_WRITE));
         return word == null ? null : isGo(word);
     }
 
-    /** Whether a script was given memory when it asked for the {@code times}th time. */
+    /** Returns whether the script's memory request number {@code times} was granted. */
     public boolean mayGrow(long script, long times) {
         return isGo(answer(script, -times));
     }
 
-    /** What a call of a script replies, or, below 0, whether it gets memory; null: nothing was said yet. */
+    /**
+     * Returns the reply to a call, or the verdict on a memory request if {@code call} is negative; null if none yet.
+     */
     public synchronized byte @Nullable [] answer(long script, long call) {
         return heard.get(new Asked(script, call));
     }
 
-    /** Ends the script that runs, unless it may go on. */
+    /** Kills the running script unless it may continue. */
     public static void endUnless(boolean mayWrite) {
         if (!mayWrite) {
             throw new LimitExceeded("Script killed by user with SCRIPT KILL...");
         }
     }
 
-    /** Waits a moment for a word on the script, or on one of its calls. */
+    /** Waits up to {@code millis} for a verdict on the script or on one of its calls. */
     synchronized void await(long script, long call, long millis) {
         Asked asked = new Asked(script, call);
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

@@ -17,25 +17,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Every replica runs a script, each at its own speed. So that SCRIPT KILL leaves the same everywhere, a script that has
- * used so many instructions, which are counted, and has not written by then asks before it does, and the log answers:
+ * Every replica runs a script at its own speed, but SCRIPT KILL must have the same result on all of them. Instructions
+ * are therefore counted, and a script that passes a threshold without writing waits for a verdict from the log before
+ * its first write:
  *
  *     leader      |-- EVAL --------- KILL? -->| ends, "killed by user"
  *     log          EVAL ................ VERDICT id KILL
  *     follower       |-- EVAL ------------------->| ends
  *
- * Without a kill the leader says GO when its own run arrives at the first write. If it is gone by then, the next leader
- * does; the first word counts. What runs beside the log, and so cannot write, is ended at once.
+ * Without a kill, the leader logs GO when its own run reaches the first write. If it has failed by then, the next
+ * leader does so; the first verdict wins. A script that runs outside the log cannot write, and is killed immediately.
  *
- * In the same way a script gets to know what differs from node to node: the leader's INFO stands in the log, too.
+ * Node-specific data reaches a script in the same way: the leader's INFO reply is also written to the log.
  */
 
 /**
- * A script that runs for long: the loop goes on reading and answering in the middle of it, others hear BUSY, and it can
- * be ended as long as it has written nothing. Owned by the group's loop, but for {@link #isBusy}.
+ * Supervises a long-running script. The loop keeps serving I/O during the script, other clients get BUSY, and the
+ * script can be killed until its first write. Owned by the group's loop, except for {@link #isBusy}.
  */
 final class ScriptWatch {
-    /** After that the loop goes on beside the script: other groups, and the links between members, are on it, too. */
+    /** After this time the script yields to the loop, which also serves other groups and the links between members. */
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long TURNS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long WORD_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,7 +51,7 @@ final class ScriptWatch {
     private final ApplyQueue applied;
     private final ScriptVerdicts verdicts = new ScriptVerdicts();
     private final List<Request> killers = new ArrayList<>();
-    /** Those that came before the script had run for long. */
+    /** Requests that arrived during the script, before the busy threshold. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private @Nullable RaftGroup log;
     private @Nullable RunningScript script;
@@ -61,7 +62,7 @@ final class ScriptWatch {
     private long turnNanos;
     private long saidNanos;
 
-    /** Known by its identity: a request that was answered is used again. */
+    /** Compared by identity, because a request object is reused after its reply. */
     private static final class Waiting {
         final Request request;
         final Args args;
@@ -72,7 +73,7 @@ final class ScriptWatch {
         }
     }
 
-    /** The group was closed while a script ran: it is applied again after the next start. */
+    /** Thrown when the group is closed during a script. The entry is applied again after the next start. */
     static final class Closed extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -101,19 +102,19 @@ final class ScriptWatch {
         return verdicts;
     }
 
-    /** Whether others hear BUSY: a script has run for long, and nobody has asked for its end. From any thread. */
+    /** Returns whether clients get BUSY: a script has passed the threshold and no kill is pending. Thread-safe. */
     boolean isBusy() {
         return busy;
     }
 
-    /** Whether the group's state is in the middle of a script: only possible in tasks that run meanwhile. */
+    /** Returns whether a script is in progress. This can be true only in tasks that run while the script yields. */
     boolean isRunning() {
         return script != null;
     }
 
-    // -- the script's side ----------------------------------------------------------------------------------------
+    // -- calls from the script ------------------------------------------------------------------------------------
 
-    /** @param fromLog whether all replicas run it */
+    /** @param fromLog whether all replicas run the script */
     void begins(RunningScript next, boolean fromLog) {
         script = next;
         logged = fromLog;
@@ -167,7 +168,7 @@ final class ScriptWatch {
         }
     }
 
-    /** It is about to write for the first time. */
+    /** Called before the script's first write. */
     void willWrite(RunningScript running) {
         if (!logged || !running.isAs72() || running.used() < ScriptVerdicts.UNASKED_INSTRUCTIONS) {
             return;
@@ -184,10 +185,10 @@ final class ScriptWatch {
     }
 
     /**
-     * What it is told that asks about the node: what all replicas run gets the leader's answer, from the log.
+     * Answers a script's query about the node. A replicated script gets the leader's answer from the log.
      *
-     * @param call tells the calls of the script apart
-     * @param own gives this node's answer
+     * @param call the number of the call within the script
+     * @param own supplies this node's answer
      */
     byte[] answer(RunningScript running, long call, Supplier<byte[]> own) {
         if (!logged) {
@@ -208,7 +209,7 @@ final class ScriptWatch {
         return told;
     }
 
-    /** Whether a script that has asked for memory so many times gets so many bytes more: the leader's heap says it. */
+    /** Returns whether memory request number {@code times} of a script is granted. The leader's free heap decides. */
     boolean mayGrow(RunningScript running, long times, long bytes) {
         return ScriptVerdicts.isGo(
                 answer(running, -times, () -> ScriptVerdicts.word(FreeHeap.has(bytes))));
@@ -218,7 +219,7 @@ final class ScriptWatch {
         say(() -> ScriptVerdicts.entry(running.id(), mayWrite, clock.nowMillis(), seeds.next()));
     }
 
-    /** If this replica leads, it says a word on the script in the log; again if that has got lost. */
+    /** Proposes a verdict if this replica is the leader, and repeats it once a second in case it was lost. */
     private void say(Supplier<ByteBuffer> word) {
         RaftGroup group = log;
         long now = System.nanoTime();
@@ -228,12 +229,9 @@ final class ScriptWatch {
         }
     }
 
-    // -- the others' side -----------------------------------------------------------------------------------------
+    // -- requests from other clients ------------------------------------------------------------------------------
 
-    /**
-     * Whether a request has come in the middle of a script, and is dealt with; {@code later} takes it when that is
-     * over.
-     */
+    /** Intercepts a request that arrives during a script. A deferred request is passed to {@code later} afterwards. */
     boolean tryIntercept(Request request, Args args, BiConsumer<Request, Args> later) {
         RunningScript running = script;
         if (running == null) {
@@ -251,7 +249,7 @@ final class ScriptWatch {
             Waiting one = new Waiting(request, args.keep());
             waiting.add(one);
             applied.execute(() -> {
-                // Else it has been refused, and so have all before it.
+                // Otherwise it has been rejected, along with all earlier ones.
                 if (waiting.peek() == one) {
                     later.accept(request, waiting.remove().args);
                 }

@@ -1,8 +1,8 @@
 package dev.balsa.node.replica;
 
 /**
- * The seeds that a leader writes into its entries: SplitMix64 from a start that differs between processes. Owned by the
- * group's loop.
+ * The seeds that a leader writes into its entries: SplitMix64 with a per-process start value. Owned by the group's
+ * loop.
  */
 final class SeedSequence {
     private long state;

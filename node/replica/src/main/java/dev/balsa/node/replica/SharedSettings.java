@@ -17,26 +17,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings that every replica must share, because state and order depend on them: the limits of encodings and of
- * scripts. A leader whose own configuration differs from the group's puts its own into the log, as CONFIG SET; a
- * snapshot carries them in an AUX field.
+ * Settings that must be equal on all replicas, because state and iteration order depend on them: the encoding limits
+ * and the script limits. A leader whose configuration differs from the group's logs its own values as CONFIG SET. A
+ * snapshot stores them in an AUX field.
  */
 final class SharedSettings {
     private SharedSettings() {}
 
-    /** Those that a leader has put into the log, and that have not come out of it. Owned by the group's loop. */
+    /** Tracks the settings entries that a leader has proposed and not yet applied. Owned by the group's loop. */
     static final class OnTheWay {
         private final AtomicInteger entries = new AtomicInteger();
 
-        /** The entry of some settings. */
+        /** The proposal of a settings entry. */
         private final class News implements Proposal {
             @Override
             public void failed(RaftFailure failure) {
-                entries.decrementAndGet(); // The next leader has its own.
+                entries.decrementAndGet(); // The next leader proposes its own settings.
             }
         }
 
-        /** Gives every replica the settings of this node, unless they are in force and no others are on their way. */
+        /** Replicates this node's settings, unless they are in force and no other settings are in flight. */
         void send(RaftGroup log, GroupEnvironment of, ReplicaState state, LongSupplier nowMillis, LongSupplier seeds) {
             if (entries.get() > 0 || differ(of, state)) {
                 entries.incrementAndGet();
@@ -44,7 +44,7 @@ final class SharedSettings {
             }
         }
 
-        /** An entry was applied; {@code proposal} is what its proposer has kept of it. */
+        /** Called when an entry has been applied. {@code proposal} is null unless this replica proposed it. */
         void applied(@Nullable Proposal proposal) {
             if (proposal instanceof News) {
                 entries.decrementAndGet();
@@ -52,13 +52,13 @@ final class SharedSettings {
         }
     }
 
-    /** Whether a node's settings are others than those in force. */
+    /** Returns whether a node's settings differ from those in force. */
     private static boolean differ(GroupEnvironment of, ReplicaState state) {
         return !of.encodingLimits().equals(state.keyspace().limits())
                 || !of.scriptLimits().equals(state.scripts().limits());
     }
 
-    /** The entry that gives every replica these limits. */
+    /** Builds the entry that sets these limits on every replica. */
     static ByteBuffer entry(GroupEnvironment of, long nowMillis, long seed) {
         EncodingLimits limits = of.encodingLimits();
         ScriptLimits scripts = of.scriptLimits();

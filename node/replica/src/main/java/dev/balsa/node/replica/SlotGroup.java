@@ -177,7 +177,7 @@ public final class SlotGroup implements Backend {
         proposals.signalIfIdle();
     }
 
-    /** The state has been replaced by that of a snapshot. */
+    /** Called when the state has been replaced by a snapshot. */
     void restored() {
         proposals.loseSight();
         evictionChanged();

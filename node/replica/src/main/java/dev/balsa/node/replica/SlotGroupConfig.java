@@ -3,20 +3,19 @@ package dev.balsa.node.replica;
 import java.util.function.LongSupplier;
 
 /**
- * Limits of a slot group. Immutable.
+ * The limits of a slot group. Immutable.
  *
  * @param databases as in redis.conf
- * @param arenaMaxBytes address space for keys and values
- * @param entryMaxBytes commands are collected into one entry up to this size (one command may be larger)
- * @param entryMaxCommands … and up to this number
- * @param commandMaxBytes a larger write is refused
- * @param entriesInFlightMax entries that are on their way through the log at once
- * @param waitingMaxBytes commands that wait for their entry; more is refused as Busy
- * @param blockedClientsMax clients that wait in blocking commands; more are refused
- * @param applyQueueMaxBytes committed entries that wait for the loop; beyond it the replay waits
- * @param snapshotLogBytes how long the log may grow, at least, before a snapshot shortens it; asked for each entry
- * @param snapshotBytesPerSecondMax how fast a snapshot is written at most, so that the log's disk and the cores stay
- *     free
+ * @param arenaMaxBytes the address space for keys and values
+ * @param entryMaxBytes commands are batched into one entry up to this size (a single command may be larger)
+ * @param entryMaxCommands the maximum number of commands in one entry
+ * @param commandMaxBytes a larger write is rejected
+ * @param entriesInFlightMax the maximum number of entries in flight
+ * @param waitingMaxBytes the limit for commands that wait for an entry; further ones are refused as Busy
+ * @param blockedClientsMax the maximum number of blocked clients; further ones are rejected
+ * @param applyQueueMaxBytes the limit for committed entries that wait for the loop; beyond it the replay blocks
+ * @param snapshotLogBytes the minimum log growth before a snapshot compacts the log; read for each entry
+ * @param snapshotBytesPerSecondMax the rate limit for snapshots, which protects the log's disk and the cores
  * @param rdbCompression whether strings in snapshots are compressed
  */
 public record SlotGroupConfig(

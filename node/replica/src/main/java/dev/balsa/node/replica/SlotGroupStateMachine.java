@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the log meets a slot group: everything committed is handed to the group's loop, in order. A snapshot's view
- * is taken in that order too, so it is the state after exactly the entries before it. Called by the log's apply
- * thread.
+ * The Raft state machine of a slot group. It passes committed entries to the group's loop, in order. The view for a
+ * snapshot is taken in the same order, so it contains exactly the preceding entries. Called by the log's apply thread.
  */
 public final class SlotGroupStateMachine implements StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(SlotGroupStateMachine.class);
@@ -44,12 +43,13 @@ public final class SlotGroupStateMachine implements StateMachine {
     /** Owned by the loop. */
     private boolean closed;
 
-    /** What a state machine needs beside its group.
+    /**
+     * The dependencies of a state machine, apart from its group.
      *
      * @param emptyState creates the state that a snapshot is loaded into
      * @param background writes snapshots; one thread is enough
      * @param self this replica's Raft address
-     * @param onFailure ends the process: this replica cannot go on
+     * @param onFailure terminates the process when this replica cannot continue
      */
     public record Parts(
             Supplier<ReplicaState> emptyState,
@@ -61,10 +61,10 @@ public final class SlotGroupStateMachine implements StateMachine {
             String self,
             Consumer<Throwable> onFailure) {}
 
-    /** Hears who leads this group. Thread-safe. */
+    /** Listener for leader changes of this group. Thread-safe. */
     @FunctionalInterface
     public interface LeaderListener {
-        /** @param raftAddress empty: nobody is known to */
+        /** @param raftAddress empty if no leader is known */
         void onLeader(long term, String raftAddress);
     }
 
@@ -103,7 +103,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
         };
         if (proposal == null) {
-            // On a follower. A read here, or leading, comes through the same loop, and so after it.
+            // Follower path. A local read or a leader start goes through the same queue, so it runs after this entry.
             queue.putLazily(bytes, work);
         } else {
             queue.put(bytes, work);
@@ -124,7 +124,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     public void save(Path directory, SnapshotDone done) {
         queue.put(0, () -> {
             if (!views.tryOpen()) {
-                done.failed(new IOException("another view of the data is being read: try again"));
+                done.failed(new IOException("another view of the data is open: try again"));
                 return;
             }
             try {
@@ -162,7 +162,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         }
     }
 
-    /** The new state is loaded beside the loop; the old one is given up first, so that memory is not needed twice. */
+    /** Loads a snapshot off the loop. The old state is released first, so that both are not in memory together. */
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
         onLoopAndWait(() -> {
@@ -181,13 +181,13 @@ public final class SlotGroupStateMachine implements StateMachine {
             LOG.info("group {}: loaded the snapshot up to index {}", group.name(), lastIndex);
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.error("group {}: the snapshot in {} cannot be loaded", group.name(), directory, e);
+            LOG.error("group {}: cannot load the snapshot in {}", group.name(), directory, e);
             loading.close();
             return false;
         }
     }
 
-    /** The snapshot that the trigger asked for did not come: ask again after as much log. */
+    /** Called when a triggered snapshot has failed. The trigger fires again after the same amount of log. */
     void snapshotFailed() {
         trigger.saved();
     }
@@ -205,7 +205,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public void leaderStop(RaftFailure reason) {
         queue.put(0, () -> {
-            LOG.info("group {}: leads no longer: {}", group.name(), reason);
+            LOG.info("group {}: stepped down in term {}: {}", group.name(), term, reason);
             group.leaderStop();
             leaders.onLeader(term, "");
         });
@@ -229,7 +229,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         onFailure.accept(cause);
     }
 
-    /** Gives the data's memory back; entries that were delivered and still wait are not applied. On the loop. */
+    /** Frees the data. Entries that are still queued are not applied. Called on the loop. */
     public void close() {
         if (!closed) {
             closed = true;
@@ -243,8 +243,8 @@ public final class SlotGroupStateMachine implements StateMachine {
         } catch (ScriptWatch.Closed end) {
             LOG.info("group {}: {}", group.name(), end.getMessage());
         } catch (RuntimeException | Error broken) {
-            // This replica may differ from the others from here on: it must not answer anyone any more.
-            LOG.error("group {}: applying failed, this replica stops", group.name(), broken);
+            // This replica may have diverged from the others, so it must not serve any more requests.
+            LOG.error("group {}: failed to apply a log entry, stopping this replica", group.name(), broken);
             group.close();
             onFailure.accept(broken);
         }
@@ -258,7 +258,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         }
     }
 
-    /** One view of a keyspace at a time: a snapshot, or a digest. Thread-safe. */
+    /** Allows one open view of a keyspace at a time, for a snapshot or a digest. Thread-safe. */
     public static final class Views {
         private final AtomicBoolean open = new AtomicBoolean();
         private @Nullable Runnable afterwards;

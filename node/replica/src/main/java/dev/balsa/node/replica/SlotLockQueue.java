@@ -20,11 +20,11 @@ import java.util.function.BiConsumer;
 /**
  * The lock wait queue of a leader. Commands on slots that a cross-group transaction has locked wait here before they
  * are proposed, so no log entry meets a lock. A later command on a contended slot queues behind the earlier ones, which
- * preserves the order of each client's commands. Owned by the group's group.loop.
+ * preserves the order of each client's commands. Owned by the group's loop.
  */
 final class SlotLockQueue {
     /** The reason for refusing a request that has waited too long for a lock. */
-    static final String LOCKED = "its keys are in use by a command over several groups";
+    static final String LOCKED = "its keys are locked by a cross-group command";
 
     private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_MILLIS = 250;
@@ -42,7 +42,7 @@ final class SlotLockQueue {
     private boolean timed;
     private boolean commitsWait;
 
-    /** @param admit takes a request that need not wait any longer */
+    /** @param admit receives a request when it may proceed */
     SlotLockQueue(GroupContext group, BiConsumer<Request, Args> admit) {
         this.group = group;
         this.admit = admit;
@@ -79,7 +79,7 @@ final class SlotLockQueue {
         }
     }
 
-    /** Whether the request is none of the group's business yet: it comes again later. */
+    /** Returns true if the queue has taken over the request, which it will admit again itself. */
     boolean tryIntercept(Request request, Args args) {
         boolean prepares = InternalCommand.TXN_PREPARE.is(request.spec().name());
         if (!prepares && !commitsWait && group.runner.state().transactions().isEmpty() && waiting.isEmpty()
@@ -108,7 +108,7 @@ final class SlotLockQueue {
             underWay.values().remove(needs);
             readmit();
             if (!waiting.isEmpty()) {
-                group.loop.execute(this::goOn); // After the entry, when the state shows the locks.
+                group.loop.execute(this::goOn); // Runs after the entry, when the state shows the locks.
             }
             response.sendTo(request);
         });
@@ -169,13 +169,13 @@ final class SlotLockQueue {
         }
     }
 
-    /** Whether commands with keys of other groups wait: soon after, none is half done. */
+    /** Pauses or resumes cross-group commits. Shortly after a pause, no transaction is partly committed. */
     void commitsWait(boolean wanted) {
         commitsWait = wanted;
         goOn();
     }
 
-    /** An entry was applied: slots may be back. */
+    /** Called after each entry, which may have released slot locks. */
     void onApplied() {
         long now = group.runner.state().transactions().changes();
         if (changes != now) {
@@ -210,7 +210,7 @@ final class SlotLockQueue {
         }
     }
 
-    /** This replica leads no longer, or has ended: another may serve them. */
+    /** Refuses all queued requests because this replica has stepped down or closed. Another may serve them. */
     void refuseAll() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();

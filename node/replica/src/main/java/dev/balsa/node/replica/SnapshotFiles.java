@@ -9,14 +9,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A group's snapshot on disk: one RDB file that redis-server loads too; what only Balsa needs stands in AUX fields. */
+/** A group's snapshot on disk: one RDB file that redis-server can also load. Balsa's own state is in AUX fields. */
 public final class SnapshotFiles {
     /** Name of the RDB file in a snapshot's directory. */
     public static final String FILE = "dump.rdb";
 
     private SnapshotFiles() {}
 
-    /** Writes the view; the file is on disk when it returns. */
+    /** Writes the view and syncs the file to disk. */
     static void write(Path directory, StateSnapshot view, SaveOptions options) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 directory.resolve(FILE),

@@ -4,15 +4,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a snapshot is worth its work: when a start would read more log than data, or would run commands for
- * longer than it takes to load the data. Owned by the group's loop, except {@link #saved}.
+ * Triggers a snapshot when a restart would read more log than data, or would take longer to replay commands than to
+ * load the data. Owned by the group's loop, except for {@link #saved}.
  */
 public final class SnapshotTrigger {
-    /** Commands that took this long together, on their way from the log, delay a start so that it shows. */
+    /** The total apply time from which a replay delays a restart noticeably. */
     private static final long MIN_APPLY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * A snapshot is written and loaded at some 100 MB a second, and clients feel it while it is written: so it comes
-     * only when four times as long was spent on commands.
+     * A snapshot is written and loaded at about 100 MB/s and affects client latency, so it is triggered only after four
+     * times that duration has been spent on commands.
      */
     private static final long NANOS_PER_DATA_BYTE = 40;
 
@@ -23,16 +23,17 @@ public final class SnapshotTrigger {
     private boolean started;
     private volatile boolean reset;
 
-    /** @param start begins a snapshot of the group; may fail quietly */
+    /** @param start starts a snapshot of the group; may fail silently */
     public SnapshotTrigger(LongSupplier minLogBytes, Runnable start) {
         this.minLogBytes = minLogBytes;
         this.start = start;
     }
 
-    /** An entry of the log was applied.
+    /**
+     * Called when a log entry has been applied.
      *
-     * @param nanos what its commands took
-     * @param dataBytes what a snapshot would hold now
+     * @param nanos the execution time of its commands
+     * @param dataBytes the current size of the data that a snapshot would hold
      */
     void applied(int bytes, long nanos, long dataBytes) {
         if (reset) {
@@ -51,7 +52,7 @@ public final class SnapshotTrigger {
         }
     }
 
-    /** A snapshot was saved, or one failed: count anew. */
+    /** Resets the counters after a snapshot has been saved or has failed. */
     public void saved() {
         reset = true;
     }

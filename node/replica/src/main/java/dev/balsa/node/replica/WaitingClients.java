@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a slot group does for clients that wait, beside the log: it has log time moved on when a deadline is near, and
- * puts into the log who is to wait no longer. Owned by the group's loop.
+ * The non-replicated side of blocking commands. It advances the log time when a timeout is due, and logs the unblocking
+ * of clients. Owned by the group's loop.
  */
 final class WaitingClients {
-    /** More bytes of waiting commands than this are not kept, however few they are. */
+    /** The limit for the total size of blocked commands, regardless of their number. */
     private static final long BYTES_MAX = 256L << 20;
 
     private static final CommandSpec UNBLOCK =
@@ -43,21 +43,21 @@ final class WaitingClients {
         this.proposals = proposals;
     }
 
-    /** The error line for a blocking command that cannot be taken, else empty. */
+    /** Returns the error for a blocking command that exceeds a limit, or an empty string. */
     String refusal(int clientsMax) {
         Waiters waiters = runner.state().waiters();
         return runner.waiting() < clientsMax && waiters.bytes() < BYTES_MAX ? ""
-                : "ERR too many clients wait (blocked-clients-max " + clientsMax + ")";
+                : "ERR too many blocked clients (blocked-clients-max " + clientsMax + ")";
     }
 
-    /** Requests may have begun to wait, or time has passed. */
+    /** Updates the timer after requests may have blocked or time has passed. */
     void tick() {
         if (runner.waiting() > 0) {
             arm();
         }
     }
 
-    /** A request has begun to wait; it may have been unblocked before it did. */
+    /** Called when a request has blocked. An unblock may already be pending for it. */
     void began(Request request) {
         tick();
         request.waits();
@@ -66,7 +66,7 @@ final class WaitingClients {
         }
     }
 
-    /** The request is to wait no longer; nothing happens if it does not wait (yet). */
+    /** Unblocks the request. Does nothing if it is not blocked, or not yet. */
     void unblock(Request request) {
         Request.Unblock how = request.unblocked();
         if (how == null) {
@@ -81,7 +81,7 @@ final class WaitingClients {
         if (id == null) {
             var _ = runner.endRead(request, end);
         } else if (group.leads()) {
-            // Another leader's first entry ends it anyway.
+            // Only the leader logs this. After a failover, the new leader's first entry unblocks the request.
             proposals.add(new InternalRequest(UNBLOCK, loop, _ -> {}).database(request.database()),
                     InternalCommand.UNBLOCK.args(id.toString(), end.name()));
         }
@@ -112,7 +112,7 @@ final class WaitingClients {
     private void ring() {
         alarm = null;
         if (closed || group.scripts.isRunning()) {
-            return; // An entry that ends looks again.
+            return; // The timer is set again when the script's entry has been applied.
         }
         Waiters waiters = runner.state().waiters();
         if (group.leads() && waiters.recheckMillis() <= group.clock.nowMillis()) {
@@ -121,7 +121,7 @@ final class WaitingClients {
         }
         boolean due = group.leads() && waiters.nextTimeoutMillis() <= group.clock.nowMillis();
         if (due) {
-            // What is on its way looks again when it is applied.
+            // The timer is set again when the tick, or another entry in flight, has been applied.
             proposals.tick();
         } else {
             tick();

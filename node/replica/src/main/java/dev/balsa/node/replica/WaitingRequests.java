@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests of this process whose commands wait: they are answered when every replica finds that they are served, and by
- * this one alone. Owned by the group's loop.
+ * The local requests whose commands are blocked. Every replica serves a blocked command, but only this one replies.
+ * Owned by the group's loop.
  */
 final class WaitingRequests implements ReadyKeys.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingRequests.class);
@@ -28,16 +28,16 @@ final class WaitingRequests implements ReadyKeys.Listener {
     private final Ends ends;
 
     /**
-     * One who waits.
+     * A blocked request.
      *
-     * @param words the command as it was sent
-     * @param nanos that it has run before it began to wait
+     * @param words the command as the client sent it
+     * @param nanos its execution time before it blocked
      */
     record Waiting(Request request, Args words, long nanos) {}
 
-    /** Hears of each that waits no longer, before it is answered. */
+    /** Listener that is called for each unblocked request, before the reply is sent. */
     interface Ends {
-        /** @param served whether its command has run again */
+        /** @param served whether the command was executed again */
         void answered(Waiting waiting, boolean served);
     }
 
@@ -45,13 +45,13 @@ final class WaitingRequests implements ReadyKeys.Listener {
         this.ends = ends;
     }
 
-    /** Keeps the request of the waiter. */
+    /** Registers the request of a waiter. */
     void add(long id, Waiting waiting) {
         requests.put(id, waiting);
         ids.put(waiting.request(), id);
     }
 
-    /** The id of a request among those who wait, null if it is not among them. */
+    /** Returns the waiter ID of a request, or null if it is not blocked. */
     @Nullable Long id(Request request) {
         return ids.get(request);
     }
@@ -66,7 +66,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
         return waiting == null ? 2 : waiting.request().protocol();
     }
 
-    /** What waits runs on every replica, and none may need the memory for an answer that no heap holds. */
+    /** A blocked command runs on every replica, so its reply is limited to protect each replica's heap. */
     @Override
     public void begins(long id, RespWriter reply) {
         reply.limit(requests.containsKey(id) ? EntryRunner.READ_MAX_BYTES : EntryRunner.UNREAD_MAX_BYTES);
@@ -80,7 +80,7 @@ final class WaitingRequests implements ReadyKeys.Listener {
     @Override
     public void ended(Waiter waiter, Waiters.End how, RespWriter reply) {
         Waiting waiting = requests.get(waiter.id());
-        // The frontend behind a link that numbers its writes has it wait at the next leader.
+        // If the request has a client session, the frontend blocks it again on the next leader.
         if (waiting == null
                 || how != Waiters.End.MOVED && (how != Waiters.End.TERM || waiting.request().sessionId() == 0)) {
             answer(waiter, false, reply);
@@ -107,14 +107,14 @@ final class WaitingRequests implements ReadyKeys.Listener {
             try {
                 request.reply(reply.array(), 0, reply.length());
             } catch (RuntimeException bug) {
-                // Nobody else answers: what has run must not depend on it.
-                LOG.error("a reply to one who waited failed", bug);
+                // Only this replica replies, so a failure here must not affect the replicated execution.
+                LOG.error("failed to reply to a blocked client", bug);
                 request.outcomeUnknown("the reply failed");
             }
         }
     }
 
-    /** Nobody here will ever know what became of them. */
+    /** Fails all requests with an unknown outcome. */
     void giveUp(String reason) {
         List<Waiting> all = List.copyOf(requests.values());
         requests.clear();

@@ -4,8 +4,8 @@ import dev.balsa.node.engine.Expiry;
 import java.util.function.Consumer;
 
 /**
- * Whether this node removes dead keys by itself: not while CLIENT PAUSE holds writes up, and not where DEBUG
- * SET-ACTIVE-EXPIRE has ended it. Thread-safe.
+ * Controls active expiry on this node. It is off while CLIENT PAUSE blocks writes, and when DEBUG SET-ACTIVE-EXPIRE has
+ * disabled it. Thread-safe.
  */
 final class ActiveExpire {
     private final Consumer<Expiry> node;

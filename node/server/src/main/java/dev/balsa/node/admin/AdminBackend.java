@@ -18,8 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the commands that are about the node and not about its keys. Immutable; runs each command on its request's
- * loop.
+ * Serves the commands that concern the node rather than its keys. Immutable; runs each command on its request's loop.
  */
 public final class AdminBackend implements Backend {
     private static final Logger LOG = LoggerFactory.getLogger(AdminBackend.class);
@@ -28,13 +27,13 @@ public final class AdminBackend implements Backend {
     private final Set<String> containers = new HashSet<>();
     private final CommandStats stats;
 
-    /** @param tables of all families */
+    /** @param tables the handlers of all command families */
     public AdminBackend(Collection<List<AdminRow>> tables, CommandStats stats) {
         this.stats = stats;
         for (List<AdminRow> table : tables) {
             for (AdminRow row : table) {
                 if (rows.put(row.name(), row) != null || Commands.TABLE.specs().find(row.name()) == null) {
-                    throw new IllegalArgumentException("two answers for " + row.name() + ", or no such command");
+                    throw new IllegalArgumentException("duplicate handler or unknown command: " + row.name());
                 }
                 int bar = row.name().indexOf('|');
                 if (bar > 0) {
@@ -44,17 +43,17 @@ public final class AdminBackend implements Backend {
         }
     }
 
-    /** Whether it serves a command: lower case, {@code container|sub} for a subcommand, or the container alone. */
+    /** Returns whether this backend serves a lower-case name: a command, {@code container|sub}, or a container. */
     public boolean serves(String name) {
         return rows.containsKey(name) || containers.contains(name);
     }
 
-    /** The names of all commands and subcommands served. */
+    /** Returns the names of all commands and subcommands served. */
     public Set<String> names() {
         return Set.copyOf(rows.keySet());
     }
 
-    /** WAIT and WAITAOF look themselves. */
+    /** WAIT and WAITAOF poll for the unblock flag themselves. */
     @Override
     public boolean unblock(Request request) {
         return true;
@@ -63,7 +62,7 @@ public final class AdminBackend implements Backend {
     @Override
     public void submit(Request request, Args args) {
         long from = System.nanoTime();
-        // Once it is answered the request may serve another command: what is needed of it afterwards is read now.
+        // The request may be reused once it is answered, so the fields needed afterwards are read now.
         CommandSpec spec = request.spec();
         long clientId = request.clientId();
         AdminCall call = new AdminCall(request, args);
@@ -77,13 +76,13 @@ public final class AdminBackend implements Backend {
             if (row != null && command != null && command.spec().accepts(args.count())) {
                 row.body().run(call);
             } else if (command != null && !command.isServedElsewhere() && args.count() == 2 && args.is(1, "HELP")) {
-                // Of containers whose other subcommands have keys: their HELP has none, so it comes here.
+                // HELP of a container whose other subcommands have keys. HELP has none, so it is routed here.
                 Commands.TABLE.help(name, call.reply());
             } else {
                 refuse(call, name, row != null || args.count() == 1);
             }
         } catch (RuntimeException e) {
-            // One broken report must not take the node with it.
+            // A failing handler must not bring down the node.
             LOG.error("{} failed", name, e);
             call.reply().reset();
             call.reply().error("ERR internal error in '" + name + "': " + e);

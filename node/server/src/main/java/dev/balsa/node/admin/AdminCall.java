@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of an administration command. Used on the request's loop; what comes later may come from any thread.
+ * One execution of an administration command. Used on the request's loop; a deferred reply may come from any thread.
  */
 public final class AdminCall {
     private final Request request;
@@ -30,22 +30,22 @@ public final class AdminCall {
         return request;
     }
 
-    /** Valid until the body returns. */
+    /** Returns the arguments, which are valid until the handler returns. */
     public Args args() {
         return args;
     }
 
-    /** Where the body writes its one reply. */
+    /** Returns the writer for the handler's single reply. */
     public RespWriter reply() {
         return reply;
     }
 
-    /** Argument {@code i} in lower case. */
+    /** Returns argument {@code i} in lower case. */
     public String word(int i) {
         return args.text(i).toLowerCase(Locale.ROOT);
     }
 
-    /** As {@link #later}, and the body tells itself how long the command has taken. */
+    /** Like {@link #later}, but the handler records the command's duration itself. */
     void takesTime() {
         later = true;
         takesTime = true;
@@ -55,12 +55,12 @@ public final class AdminCall {
         return takesTime;
     }
 
-    /** Says that the answer will be given to {@link #answer} later. */
+    /** Defers the reply, which must then be passed to {@link #answer}. */
     public void later() {
         later = true;
     }
 
-    /** Answers with what {@code writer} writes once {@code future} has completed, or with an error if it failed. */
+    /** Replies with the output of {@code writer} when {@code future} completes, or with an error if it fails. */
     public <T extends @Nullable Object> void answerWith(CompletableFuture<T> future, BiConsumer<RespWriter, T> writer) {
         later = true;
         var _ = future.whenComplete((value, failure) -> {
@@ -75,8 +75,8 @@ public final class AdminCall {
     }
 
     /**
-     * Runs {@code work}, which may block, on a thread of its own and answers with what it writes; an exception becomes
-     * an error reply.
+     * Runs {@code work}, which may block, on its own thread and replies with its output. An exception becomes an error
+     * reply.
      */
     public void answerFrom(Blocking work) {
         later = true;
@@ -98,19 +98,19 @@ public final class AdminCall {
         void write(RespWriter reply) throws Exception;
     }
 
-    /** The answer of a call that said {@link #later}. Any thread. */
+    /** Sends the reply of a call that was deferred with {@link #later}. May be called from any thread. */
     public void answer(RespWriter answer) {
         request.reply(answer.array(), 0, answer.length());
     }
 
-    /** Sends what the body wrote, unless it answers later. */
+    /** Sends the handler's output, unless the reply is deferred. */
     void finish() {
         if (!later) {
             answer(reply);
         }
     }
 
-    /** Whether the server has no cluster port: then Redis' error was written. */
+    /** Writes Redis' error and returns true if the server has no cluster port. */
     public boolean lacksCluster(TopologyView view) {
         if (!view.clusterEnabled()) {
             reply.error("ERR This instance has cluster support disabled");
@@ -118,12 +118,12 @@ public final class AdminCall {
         return !view.clusterEnabled();
     }
 
-    /** The reply to options nobody knows. */
+    /** Writes the error for an unknown option. */
     public void syntaxError() {
         reply.error("ERR syntax error");
     }
 
-    /** Argument {@code i} as a whole number, or null: then Redis' error was written. */
+    /** Parses argument {@code i} as an integer. On failure, writes the error and returns null. */
     public @Nullable Long number(int i, String otherwise) {
         try {
             return Long.parseLong(args.text(i));
@@ -133,7 +133,7 @@ public final class AdminCall {
         }
     }
 
-    /** The only argument of a subcommand, a whole number that may be left out; null: it is none, and that was said. */
+    /** Parses a subcommand's single, optional integer argument. On failure, writes the error and returns null. */
     @Nullable Long onlyNumber(long otherwise) {
         if (args.count() > 3) {
             syntaxError();
@@ -142,7 +142,7 @@ public final class AdminCall {
         return args.count() == 2 ? Long.valueOf(otherwise) : number(2, "value is not an integer or out of range");
     }
 
-    /** The reply to {@code <container> HELP}: Redis' opening and closing lines around {@code lines}. */
+    /** Writes the reply to {@code <container> HELP}: {@code lines} between Redis' opening and closing lines. */
     public void help(String container, String... lines) {
         reply.array(lines.length + 3L);
         reply.simple(container + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");

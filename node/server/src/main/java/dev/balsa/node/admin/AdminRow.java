@@ -3,14 +3,12 @@ package dev.balsa.node.admin;
 import dev.balsa.proto.internal.InternalCommand;
 
 /**
- * Who answers an administration command, whose row says everything else. Immutable.
+ * The handler of an administration command. The command table defines its other properties. Immutable.
  *
  * @param name lower case; a subcommand is {@code container|sub}
  */
 public record AdminRow(String name, Body body) {
-    /**
-     * Answers: writes one reply, or takes the answer on itself by {@link AdminCall#later} and its kin. Never blocks.
-     */
+    /** A handler. It writes one reply, or defers it with {@link AdminCall#later} or a similar method. Never blocks. */
     @FunctionalInterface
     public interface Body {
         void run(AdminCall call);

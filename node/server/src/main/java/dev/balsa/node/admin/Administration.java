@@ -20,7 +20,7 @@ import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Everything that answers for the node itself, put together. Thread-safe. */
+/** Assembles the node's administration commands and metrics. Thread-safe. */
 public final class Administration implements AutoCloseable {
     private final NodeState node;
     private final CommandStats stats;
@@ -30,10 +30,10 @@ public final class Administration implements AutoCloseable {
     private final MetricsSource metrics;
 
     /**
-     * @param slow hears of the commands that the groups run
-     * @param events what held the process up
-     * @param members asked how far behind this node is
-     * @param more commands that others answer
+     * @param slow observes the commands that the groups execute
+     * @param events the latency events of the process
+     * @param members queried to find out how far this node lags
+     * @param more the handlers that other components provide
      */
     public Administration(NodeState node, Settings settings, SlowLog slowLog, SlowRequests slow,
             LatencyEvents events, Readiness.Members members, List<AdminRow> more) {
@@ -109,9 +109,9 @@ public final class Administration implements AutoCloseable {
     }
 
     /**
-     * Called when the node has its frontend.
+     * Called when the node's frontend has been created.
      *
-     * @param loop for the sampling of rates
+     * @param loop the loop on which rates are sampled
      */
     public void start(EventLoop loop) {
         historyRecorder.start(loop);
@@ -119,12 +119,12 @@ public final class Administration implements AutoCloseable {
         node.frontend().pause().onChange(expire::paused);
     }
 
-    /** Serves the commands. */
+    /** Returns the backend that serves the commands. */
     public AdminBackend backend() {
         return backend;
     }
 
-    /** For probes and Prometheus. */
+    /** Returns the source for health probes and Prometheus. */
     public MetricsSource metrics() {
         return metrics;
     }

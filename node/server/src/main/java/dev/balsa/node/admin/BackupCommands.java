@@ -7,7 +7,7 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
 
-/** BALSA BACKUP and BALSA BACKUPS: about those that the node keeps by itself. Immutable. */
+/** BALSA BACKUP and BALSA BACKUPS, for the node's scheduled backups. Immutable. */
 record BackupCommands(NodeState node) {
     private static final long BACKUPS_DEFAULT = 20;
 
@@ -21,12 +21,13 @@ record BackupCommands(NodeState node) {
         if (node.backUp()) {
             call.reply().simple("Backup started");
         } else {
-            call.reply().error(node.backups().copying() ? "ERR a backup is being written"
-                    : "ERR this node keeps no backups: the one that leads the first group does, if backup-to is set");
+            call.reply().error(node.backups().copying() ? "ERR a backup is already in progress"
+                    : "ERR this node does not write backups: the leader of the metadata group does, if backup-to is"
+                            + " set");
         }
     }
 
-    // BALSA BACKUPS [count]: where, how it goes, and the newest ones first.
+    // BALSA BACKUPS [count]: the destination, the status, and the backups, newest first.
     private void list(AdminCall call) {
         Long count = call.onlyNumber(BACKUPS_DEFAULT);
         if (count == null) {

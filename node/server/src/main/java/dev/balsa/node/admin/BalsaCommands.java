@@ -24,9 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** BALSA: what nodes, proxies and the command line ask each other. BALSA GROUP is the frontend's own. Immutable. */
+/** The BALSA subcommands that nodes, proxies and the CLI use. The frontend handles BALSA GROUP itself. Immutable. */
 record BalsaCommands(NodeState node, Settings settings) {
-    /** What is said of each group, in the order of its line in INFO. */
+    /** The metrics reported for each group, in the order of its line in INFO. */
     private static final List<Metric<GroupState>> GROUP = InfoLayout.group(GroupTable.ALL).stream()
             .filter(figure -> !figure.name().status().isEmpty()).toList();
 
@@ -42,7 +42,7 @@ record BalsaCommands(NodeState node, Settings settings) {
                 new AdminRow(InternalCommand.HELP, BalsaCommands::help));
     }
 
-    // BALSA MAP [NOW]: as clients are told, or with the slots where they are by now.
+    // BALSA MAP [NOW]: the map as published to clients or, with NOW, with the current slot owners.
     private void map(AdminCall call) {
         if (call.args().count() == 2) {
             call.reply().bulk(ClusterMapCodec.encode(node.map()));
@@ -53,7 +53,8 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    // BALSA USERS [version]: the version of the users here; unless it is that one, names and rules follow.
+    // BALSA USERS [version]: the local version of the users and, if it differs from the argument, their names and
+    // rules.
     private void users(AdminCall call) {
         Definition users = node.users();
         RespWriter reply = call.reply();
@@ -80,7 +81,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    // BALSA STATUS: a map of this node, with the list of its groups.
+    // BALSA STATUS: a RESP map that describes this node and its groups.
     private void status(AdminCall call) {
         RespWriter reply = call.reply();
         List<GroupState> groups = node.groups();
@@ -107,7 +108,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         number(reply, "background-failures", BackgroundFailures.count());
         text(reply, "background-failure", BackgroundFailures.last());
         text(reply, "durability-warning", Durability.warning(node.config(), settings.value("appendfsync")));
-        // Standard names. The tools read the released ones, which older nodes report too.
+        // Standard aliases. The tools read the released names, which older nodes also report.
         number(reply, "cluster-version", node.level().number());
         number(reply, "groups-desired", node.desiredGroups());
         text(reply, "placement-policy", node.policy().text());
@@ -121,7 +122,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    /** What fits in besides what is there. */
+    /** Returns the free memory for data. */
     private long freeBytes() {
         long limit = Long.parseLong(settings.value("maxmemory"));
         return Math.max(0, (limit == 0 ? ProcessStats.now().machineBytes() : limit) - node.usedBytes());
@@ -170,7 +171,7 @@ record BalsaCommands(NodeState node, Settings settings) {
         }
     }
 
-    // BALSA DIGEST [group]: for each group here its id, the applied index, and the digest of the state after it.
+    // BALSA DIGEST [group]: the ID, applied index and state digest of each local replica.
     private void digest(AdminCall call) {
         Long only = call.args().count() > 2 ? call.number(2, "value is not an integer or out of range")
                 : Long.valueOf(-1);
@@ -186,7 +187,7 @@ record BalsaCommands(NodeState node, Settings settings) {
             }
         }
         if (ids.isEmpty()) {
-            call.reply().error("ERR no replica of group " + only + " is here");
+            call.reply().error("ERR this node has no replica of group " + only);
             return;
         }
         call.answerWith(CompletableFuture.allOf(digests.toArray(CompletableFuture[]::new)), (reply, _) -> {
@@ -214,34 +215,34 @@ record BalsaCommands(NodeState node, Settings settings) {
         call.help(
                 InternalCommand.CONTAINER,
                 "AT <node | *> <command> [<arg> ...]",
-                "    Return what a node, named by id or address, or each says of itself.",
+                "    Run a node-local command on one node (by ID or address), or on all nodes.",
                 "BACKUP",
-                "    Have a backup begin at once, on the node that keeps them.",
+                "    Start a backup immediately. Send it to the node that writes the backups.",
                 "BACKUPS [<count>]",
-                "    Return the backups that this node keeps, the newest first (default: 20).",
+                "    Return the backups that this node manages, newest first (default: 20).",
                 "DIGEST [<group>]",
-                "    Return a signature of the state of this node's replicas: the same on every",
+                "    Return a digest of the state of this node's replicas. It is the same on every",
                 "    replica that has applied the same index.",
                 "EVENTS [<count>]",
-                "    Return what happened on this node, the newest first (default: 32).",
+                "    Return this node's event log, newest first (default: 32).",
                 "FEEDS",
-                "    Return the key of each group's stream of changes, for XREAD, and the id where",
-                "    it goes on.",
+                "    Return the key of each group's change feed, for XREAD, and the ID from which",
+                "    to read new changes.",
                 "GROUP <id> <command> [<arg> ...]",
                 "    Run a command without keys in one group that this node leads.",
                 "HISTORY [<seconds>]",
-                "    Return figures of the last hour, each 5 seconds, or of up to a day, each 2",
-                "    minutes.",
+                "    Return metrics for the last hour (every 5 seconds) or for up to a day (every 2",
+                "    minutes).",
                 "KEYS [<count>]",
-                "    Return how much memory keys take by how their names begin (default: 20).",
+                "    Return the memory usage by key prefix (default: 20).",
                 "LEVEL <level>",
-                "    Let this node write what the version before cannot read; see balsa cluster",
-                "    level, which does it for all.",
+                "    Raise this node's cluster version, which prevents a downgrade. To do this on",
+                "    all nodes, run 'balsa cluster finalize-upgrade'.",
                 "MAP",
                 "    Return nodes, groups and slots as a protobuf message (control.proto).",
                 "SLOW [<count>]",
-                "    Return slow requests and where their time went, the newest first (default: 10).",
+                "    Return slow requests with their latency breakdown, newest first (default: 10).",
                 "STATUS",
-                "    Return where this node and its replicas stand.");
+                "    Return the status of this node and its replicas.");
     }
 }

@@ -43,7 +43,7 @@ public final class ClusterAdminCommands {
         } else if (view.leaders().leadsAny(view.nodeId()) || view.map().nodes().size() == 1) {
             call.reply().error("ERR You should send CLUSTER FAILOVER to a replica");
         } else if (followed.isEmpty()) {
-            call.reply().error("ERR nobody leads what this node could: its groups elect a leader by themselves");
+            call.reply().error("ERR no leader to take over from: this node's groups elect one automatically");
         } else {
             call.answerFrom(reply -> {
                 lead(followed);
@@ -55,16 +55,16 @@ public final class ClusterAdminCommands {
     private void lead(List<Integer> followed) throws IOException, InterruptedException {
         answers().forEach((node, status) -> {
             if (!status.has("wishes")) {
-                throw new IllegalStateException("the node at " + address(node) + " runs an older version, which"
-                        + " cannot follow: upgrade it first, or send FAILOVER TO HOST PORT to the master");
+                throw new IllegalStateException("the node at " + address(node) + " runs an older release that does not"
+                        + " support this: upgrade it first, or send FAILOVER TO HOST PORT to the master");
             }
         });
         for (int i = 0; i < TRIES; i++) {
             ClusterMetadata now = metadata.readRetrying();
             PlacementPolicy policy = now.groups().policy();
             if (policy.drained().contains(view.nodeId())) {
-                throw new IllegalStateException("this node is drained and leads nothing. Have it lead again first:"
-                        + " balsa cluster drain " + address(view.nodeId()) + " --undo");
+                throw new IllegalStateException("this node is drained and cannot lead. Undo the drain first: balsa"
+                        + " cluster drain " + address(view.nodeId()) + " --undo");
             }
             for (int group : followed) {
                 policy = policy.lead(group, view.nodeId());
@@ -73,7 +73,7 @@ public final class ClusterAdminCommands {
                 return;
             }
         }
-        throw new IOException("the cluster is being changed by others, too: try again");
+        throw new IOException("the cluster is being changed concurrently: try again");
     }
 
     private String address(String node) {
@@ -81,7 +81,7 @@ public final class ClusterAdminCommands {
         return found == null ? node : found.clusterAddress();
     }
 
-    // CLUSTER FORGET node-id: redis-cli says it to each node that stays.
+    // CLUSTER FORGET node-id, which redis-cli sends to each remaining node.
     public void forget(AdminCall call) {
         String id = call.args().text(2);
         if (call.lacksCluster(view)) {
@@ -114,7 +114,7 @@ public final class ClusterAdminCommands {
                 long replicas = map.groups().stream().filter(group -> group.members().contains(id)).count();
                 throw new IllegalStateException("node " + id + " is alive and has replicas of " + replicas
                         + (replicas == 1 ? " group" : " groups") + ". Drain it first: balsa cluster drain "
-                        + node.clusterAddress() + ". Or take it out at once: balsa cluster remove "
+                        + node.clusterAddress() + ". Or remove it immediately: balsa cluster remove "
                         + node.clusterAddress());
             }
             requireMajority(map, id, answers);
@@ -122,7 +122,7 @@ public final class ClusterAdminCommands {
                 return;
             }
         }
-        throw new IOException("the cluster is being changed by others, too: try again");
+        throw new IOException("the cluster is being changed concurrently: try again");
     }
 
     private void requireMajority(ClusterMap map, String leaving, Map<String, NodeReport> answers) {
@@ -132,13 +132,13 @@ public final class ClusterAdminCommands {
                     .filter(node -> node.id().equals(view.nodeId()) || answers.containsKey(node.id()))
                     .count();
             if (left <= group.members().size() / 2) {
-                throw new IllegalStateException("group " + group.id() + " would be left without a majority: start the"
-                        + " nodes that are down, or one more, first");
+                throw new IllegalStateException("group " + group.id() + " would lose its quorum: first start the nodes"
+                        + " that are down, or add a node");
             }
         }
     }
 
-    /** Returns the status of the other nodes that answer, by id. */
+    /** Returns the status of the other nodes that respond, by ID. */
     private Map<String, NodeReport> answers() throws InterruptedException {
         return nodes.status(view.map().nodes().stream().filter(node -> !node.id().equals(view.nodeId())).toList());
     }

@@ -7,7 +7,7 @@ import dev.balsa.proto.slot.Slots;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** CLUSTER: which row asks what of {@link ClusterCommands}. Stateless. */
+/** Maps the CLUSTER subcommands to {@link ClusterCommands}. Stateless. */
 final class ClusterRows {
     private static final int KEYS_MAX = 1_000_000;
 
@@ -78,9 +78,9 @@ final class ClusterRows {
                 "COUNTKEYSINSLOT <slot>",
                 "    Return the number of keys in <slot>.",
                 "FAILOVER [FORCE|TAKEOVER]",
-                "    Have this replica lead what its master leads. Nothing is forced.",
+                "    Transfer its master's leaderships to this replica. The options have no effect.",
                 "FORGET <node-id>",
-                "    Take a node out that is drained or dead.",
+                "    Remove a drained or unreachable node from the cluster.",
                 "GETKEYSINSLOT <slot> <count>",
                 "    Return key names stored by current node in a slot.",
                 "INFO",
@@ -88,11 +88,11 @@ final class ClusterRows {
                 "KEYSLOT <key>",
                 "    Return the hash slot for <key>.",
                 "MEET <ip> <port> [<bus-port>]",
-                "    Have this server, alone and without keys, join the cluster there.",
+                "    Make this empty standalone server join the cluster at that address.",
                 "MIGRATION IMPORT <start-slot> <end-slot> [...] | STATUS [ID <id> | ALL] | CANCEL (ID <id> | ALL)",
                 "    Move slots to the smallest group that this node leads.",
                 "MIGRATESLOTS SLOTSRANGE <start-slot> <end-slot> [...] NODE <node-id> [SLOTSRANGE ...]",
-                "    The same for any node. GETSLOTMIGRATIONS lists such moves, CANCELSLOTMIGRATIONS ends them.",
+                "    Move slots to any node. GETSLOTMIGRATIONS lists the moves, CANCELSLOTMIGRATIONS cancels them.",
                 "MYID",
                 "    Return the node id.",
                 "MYSHARDID",

@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CONFIG. Immutable.
+ * The CONFIG command. Immutable.
  *
- * @param users in force
- * @param resetStatistics everything that CONFIG RESETSTAT sets to zero
+ * @param users the users in force
+ * @param resetStatistics resets everything that CONFIG RESETSTAT covers
  */
 record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition> users, Runnable resetStatistics) {
     private static final Set<String> OF_PORTS = Set.of("port", "bind");
@@ -65,10 +65,10 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
             changes.add(new Settings.Change(call.word(i), ConfigText.of(call.args().copy(i + 1))));
         }
         String password = DefaultPassword.shown(settings.value("requirepass"), users.get());
-        // What CONFIG GET says once users are defined by ACL may be a hash: it is as it is.
+        // Once ACL defines the users, CONFIG GET may return a hash. Setting that same value must be a no-op.
         changes.removeIf(change -> change.name().equals("requirepass") && change.value().equals(password));
         if (changes.stream().anyMatch(change -> change.name().startsWith("tls-") || OF_PORTS.contains(change.name()))) {
-            // Files are read and ports opened, which no loop of clients can wait for.
+            // These changes read files and open ports, which must not block a client event loop.
             call.answerFrom(reply -> answer(settings.set(changes), reply));
         } else {
             answer(settings.set(changes), call.reply());
@@ -108,7 +108,7 @@ record ConfigCommands(NodeConfig started, Settings settings, Supplier<Definition
         });
     }
 
-    /** An operator who passes a secret in a variable, or in the file that it names, wants it in no other file. */
+    /** A secret passed in an environment variable, or in a file that one names, must not be written to another file. */
     private boolean isSecretOfEnvironment(String name, String value) {
         String variable = "BALSA_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
         return ConfigFile.isSecret(name) && value.equals(started.value(name))

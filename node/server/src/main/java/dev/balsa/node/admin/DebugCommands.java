@@ -19,15 +19,12 @@ import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The subcommands of DEBUG that help and harm nobody. The front lets them pass only where enable-debug-command allows
- * them. Immutable.
- */
+/** The harmless subcommands of DEBUG. The frontend admits them only if enable-debug-command allows it. Immutable. */
 record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
     private static final Logger LOG = LoggerFactory.getLogger(DebugCommands.class);
     private static final double SLEEP_MAX_SECONDS = 3600;
 
-    /** Tests switch these parts of redis-server off and on; nothing here is like them. */
+    /** Switches for parts of redis-server that Balsa does not have. Test suites toggle them, so they are accepted. */
     private static final List<String> SWITCHES = List.of("aof-flush-sleep", "change-repl-id", "pause-cron",
             "quicklist-packed-threshold", "replybuffer", "set-disable-deny-scripts", "set-skip-checksum-validation");
 
@@ -48,7 +45,7 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         return rows;
     }
 
-    // DEBUG RELOAD [MERGE] [NOFLUSH] [NOSAVE]: what is in the dump is in memory, so only writing it is left to do.
+    // DEBUG RELOAD [MERGE] [NOFLUSH] [NOSAVE]: only writes the dump, because its content is already in memory.
     private void reload(AdminCall call) {
         boolean reads = false;
         for (int i = 2; i < call.args().count(); i++) {
@@ -62,8 +59,8 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
             }
         }
         if (reads) {
-            call.reply().error("ERR DEBUG RELOAD NOSAVE is not supported: a running server takes a dump in with"
-                    + " `balsa import FILE`.");
+            call.reply().error("ERR DEBUG RELOAD NOSAVE is not supported: use `balsa import FILE` to load a dump into"
+                    + " a running server.");
         } else {
             call.answerWith(node.save(), (reply, _) -> reply.ok());
         }
@@ -80,8 +77,7 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         call.reply().ok();
     }
 
-    // DEBUG SLEEP seconds: this connection alone waits; blocking the loop would stop everyone and could cost
-    // leadership.
+    // DEBUG SLEEP seconds: delays only this connection. Blocking the loop would stall all clients and risk an election.
     private void sleep(AdminCall call) {
         double seconds;
         try {
@@ -106,7 +102,7 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
                 TimeUnit.MICROSECONDS);
     }
 
-    // DEBUG DIGEST: the digests of all groups here, joined by exclusive or.
+    // DEBUG DIGEST: the XOR of the digests of all local replicas.
     private void digest(AdminCall call) {
         List<CompletableFuture<NodeState.Digest>> digests = new ArrayList<>();
         for (GroupState group : node.groups()) {
@@ -125,7 +121,7 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         });
     }
 
-    // DEBUG STRINGMATCH-LEN length pattern: whether the pattern fits that many letters a.
+    // DEBUG STRINGMATCH-LEN length pattern: matches the pattern against that many repetitions of "a".
     private static void stringMatchLength(AdminCall call) {
         Long length = call.number(2, "value is not an integer or out of range");
         if (length == null) {
@@ -146,7 +142,7 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         call.reply().ok();
     }
 
-    // DEBUG JMAP: what is on the Java heap.
+    // DEBUG JMAP: a class histogram of the Java heap.
     private static void jmap(AdminCall call) {
         call.answerFrom(reply -> {
             Object histogram = ManagementFactory.getPlatformMBeanServer()
@@ -163,15 +159,15 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
         call.help(
                 "DEBUG",
                 "DIGEST",
-                "    Return a hex signature of everything in this node's replicas.",
+                "    Return a hex signature of all data in this node's replicas.",
                 "DIGEST-VALUE [<key> ...]",
                 "    Return a hex signature of each value, the same as that of redis-server.",
                 "ERROR <string>",
                 "    Return <string> as an error.",
                 "JMAP",
-                "    Return what is on the Java heap, by class.",
+                "    Return a class histogram of the Java heap.",
                 "LOADAOF",
-                "    Return at once: what was answered is in the log.",
+                "    No effect: every acknowledged write is already in the log.",
                 "LOG <message>",
                 "    Write <message> to the server's log.",
                 "OBJECT <key>",
@@ -185,10 +181,10 @@ record DebugCommands(NodeState node, ActiveExpire expire, CommandStats stats) {
                 "SET-ACTIVE-EXPIRE <0|1>",
                 "    Setting it to 0 disables expiring keys in background.",
                 "SLEEP <seconds>",
-                "    Answer this connection after <seconds>; others go on.",
+                "    Delay this connection's reply by <seconds>. Other clients are not affected.",
                 "STRINGMATCH-LEN <len> <pattern>",
-                "    Match <pattern> against <len> letters a.",
+                "    Match <pattern> against a string of <len> 'a' characters.",
                 String.join(", ", SWITCHES).toUpperCase(Locale.ROOT),
-                "    Accepted, without effect here.");
+                "    Accepted for compatibility; no effect.");
     }
 }

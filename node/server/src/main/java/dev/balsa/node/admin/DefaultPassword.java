@@ -6,13 +6,13 @@ import dev.balsa.proxy.acl.Definition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** {@code requirepass} as it is, once the cluster's users count and no longer the configuration's. Stateless. */
+/** The effective value of {@code requirepass} once the cluster's users override the configuration. Stateless. */
 final class DefaultPassword {
     private DefaultPassword() {}
 
     /**
-     * The configured password while it is one, empty if none is needed, else the hash of the one that is, as ACL rules
-     * have it: nobody knows more.
+     * Returns the configured password while it is valid, or an empty string if none is needed. Otherwise returns the
+     * hash of the current password in ACL syntax, because the plaintext is not stored.
      */
     static String shown(String configured, Definition users) {
         String rules = users.rules().get(User.DEFAULT);

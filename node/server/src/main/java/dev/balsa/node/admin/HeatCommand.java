@@ -4,11 +4,11 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.slot.Slots;
 
-/** BALSA HEAT, by which the load balancer learns which slots are busy. */
+/** BALSA HEAT, which the load balancer uses to find busy slots. */
 public final class HeatCommand {
     private HeatCommand() {}
 
-    /** BALSA HEAT group percent: the hottest slot of a group here, and slots that make so much of its load. */
+    /** BALSA HEAT group percent: the hottest slot of a local replica, and slots that carry that share of its load. */
     public static AdminRow row(ReplicaRegistry hosted) {
         return new AdminRow(InternalCommand.HEAT, call -> {
             long id = call.args().number(2);
@@ -22,7 +22,7 @@ public final class HeatCommand {
                                 reply.entry("key", heat.key().replaceAll("[^!-~]", "?"));
                                 reply.entry("slots", Slots.text(heat.slots()));
                             }),
-                    () -> call.reply().error("ERR no replica of that group is here"));
+                    () -> call.reply().error("ERR this node has no replica of that group"));
         });
     }
 }

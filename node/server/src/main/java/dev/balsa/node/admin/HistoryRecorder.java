@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers for people who look later: BALSA HISTORY, BALSA EVENTS and BALSA SLOW. Thread-safe. */
+/** Records the data for BALSA HISTORY, BALSA EVENTS and BALSA SLOW. Thread-safe. */
 final class HistoryRecorder implements AutoCloseable {
     private static final long HOUR_SECONDS = 3_600;
     private static final long EVENTS_DEFAULT = 32;
@@ -29,14 +29,14 @@ final class HistoryRecorder implements AutoCloseable {
     private @Nullable ScheduledFuture<?> timer;
     private long looks;
 
-    /** @param sampler looks whenever this looks */
+    /** @param sampler receives each sample that this recorder takes */
     HistoryRecorder(Supplier<NodeSample> readings, Sampler sampler, SlowRequests slow) {
         this.readings = readings;
         this.sampler = sampler;
         this.slow = slow;
     }
 
-    /** Called when the node has its frontend. */
+    /** Called when the node's frontend has been created. */
     synchronized void start(ScheduledExecutorService loop) {
         timer = loop.scheduleAtFixedRate(BackgroundFailures.guarded("metrics history", this::tick),
                 0, 1, TimeUnit.SECONDS);
@@ -74,7 +74,7 @@ final class HistoryRecorder implements AutoCloseable {
         }
     }
 
-    // BALSA EVENTS [count]: of each when (milliseconds since 1970), its kind, and a sentence.
+    // BALSA EVENTS [count]: the time (milliseconds since the epoch), kind and description of each event.
     private void events(AdminCall call) {
         Long count = call.onlyNumber(EVENTS_DEFAULT);
         if (count == null) {

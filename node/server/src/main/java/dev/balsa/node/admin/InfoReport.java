@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** INFO: what the tables of figures say, in Redis' sections. Immutable. */
+/** INFO: renders the metric tables in Redis' sections. Immutable. */
 final class InfoReport {
     private static final Map<String, List<Metric<NodeSample>>> SECTIONS = InfoLayout.sections(Stream.concat(
             FrontendMetrics.ALL.stream().map(figure -> figure.from(NodeSample::frontend)), NodeTable.ALL.stream())

@@ -10,7 +10,7 @@ import java.util.List;
 record KeysCommand(NodeState node) {
     private static final long PREFIXES_DEFAULT = 20;
 
-    // BALSA KEYS [count]: of the groups that are led here, what takes most memory first.
+    // BALSA KEYS [count]: key statistics of the groups that this node leads, by descending memory use.
     void run(AdminCall call) {
         Long count = call.onlyNumber(PREFIXES_DEFAULT);
         if (count != null) {

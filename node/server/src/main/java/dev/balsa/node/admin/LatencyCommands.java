@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** LATENCY: how long commands run, and what held the process up. Thread-safe. */
+/** LATENCY: command latencies and the stalls of the process. Thread-safe. */
 record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wallMillis) {
     List<AdminRow> table() {
         return List.of(
@@ -98,12 +98,12 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
                     latencystats work without it.
                     """);
         } else if (all.isEmpty()) {
-            text.append("Nothing took ").append(events.thresholdMillis()).append(" ms or more.\n");
+            text.append("No event took ").append(events.thresholdMillis()).append(" ms or more.\n");
         }
         for (LatencyEvents.History history : all) {
             double mean = history.samples().stream().mapToLong(LatencyEvents.Sample::millis).average().orElse(0);
             text.append("* ").append(history.event()).append(": ").append(history.samples().size())
-                    .append(" seconds with an event, ").append(Math.round(mean)).append(" ms in the mean, ")
+                    .append(" seconds with an event, ").append(Math.round(mean)).append(" ms on average, ")
                     .append(history.maxMillis()).append(" ms at worst. ").append(advice(history.event())).append('\n');
         }
         call.reply().verbatim("txt", text.toString());
@@ -111,11 +111,12 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
 
     private static String advice(String event) {
         return switch (event) {
-            case LatencyEvents.COMMAND -> "SLOWLOG GET names the commands; ask for less at a time, as with SCAN.";
+            case LatencyEvents.COMMAND -> "SLOWLOG GET lists the commands; request less data per command, as with"
+                    + " SCAN.";
             case LatencyEvents.FAST_COMMAND ->
-                "Such commands are never slow by themselves: look for swapping, or for too few cores.";
+                "These commands are normally fast: check for swapping or CPU contention.";
             case LatencyEvents.GC_PAUSE ->
-                "Look at jvm_heap_used in INFO memory: with a nearly full heap, more -Xmx makes pauses rarer.";
+                "Check jvm_heap_used in INFO memory: if the heap is nearly full, raise -Xmx.";
             default -> "";
         };
     }
@@ -140,13 +141,13 @@ record LatencyCommands(CommandStats stats, LatencyEvents events, LongSupplier wa
         shown.forEach((name, cell) -> one(reply, name, cell));
     }
 
-    /** Cumulative counts up to each power of two microseconds, those where something was added. */
+    /** Writes cumulative counts for each power of two microseconds, omitting empty buckets. */
     private static void one(RespWriter reply, String name, CommandStats.Cell cell) {
         Map<Long, Long> counts = new LinkedHashMap<>();
         long total = cell.latencies.count();
         long before = 0;
         for (long micros = 1; before < total && micros < 1L << 32; micros <<= 1) {
-            // A little below the power, so that its own bucket is counted with the next.
+            // Just below the power of two, so that the bucket that starts there counts toward the next one.
             long atMost = cell.latencies.atMost(micros * 1000 - 1);
             if (atMost > before) {
                 counts.put(micros, atMost);

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
-/** Redis' log levels on ours. Thread-safe: the logging backend is. */
+/** Maps Redis' log levels to Logback's. Thread-safe, because the logging backend is. */
 public final class LogLevels {
     private LogLevels() {}
 

@@ -9,7 +9,7 @@ import dev.balsa.proxy.metrics.Jvm;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The MEMORY commands that are about the node. Immutable. */
+/** The MEMORY subcommands that concern the node. Immutable. */
 record MemoryCommands(Supplier<NodeSample> readings) {
     List<AdminRow> table() {
         return List.of(
@@ -17,8 +17,8 @@ record MemoryCommands(Supplier<NodeSample> readings) {
                 new AdminRow("memory|stats", this::stats),
                 new AdminRow("memory|purge", MemoryCommands::purge),
                 new AdminRow("memory|malloc-stats", call -> call.reply()
-                        .verbatim("txt", "Keys and values lie in arenas of Balsa's own, see MEMORY STATS; malloc "
-                        + "holds next to nothing.\n")),
+                        .verbatim("txt", "Balsa stores keys and values in its own arenas and barely uses malloc; see"
+                                + " MEMORY STATS.\n")),
                 new AdminRow("memory|help", MemoryCommands::help));
     }
 
@@ -43,9 +43,9 @@ record MemoryCommands(Supplier<NodeSample> readings) {
         }
         long tables = now.sum(GroupStats::heapBytes);
         if (tables > HeapShare.MAX_BYTES * 9 / 10) {
-            text.append("* The tables of keys take ").append(InfoText.human(tables)).append(" of the Java heap: from ")
+            text.append("* The key tables take ").append(InfoText.human(tables)).append(" of the Java heap: at ")
                     .append(InfoText.human(HeapShare.MAX_BYTES))
-                    .append(" on, memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
+                    .append(", memory counts as full. Start with a larger -Xmx in BALSA_JAVA_OPTS.\n");
         }
         if (jvm.heapUsedBytes() > jvm.heapMaxBytes() * 9 / 10) {
             text.append("* The Java heap is nearly full (").append(InfoText.human(jvm.heapUsedBytes()))
@@ -90,7 +90,7 @@ record MemoryCommands(Supplier<NodeSample> readings) {
 
     // MEMORY PURGE
     private static void purge(AdminCall call) {
-        // The arena gives pages back as they become free; what is left to give back is the Java heap's.
+        // The arena returns pages as they become free, so only the Java heap has memory to release.
         call.answerFrom(reply -> {
             System.gc();
             reply.ok();

@@ -17,14 +17,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** CLUSTER MIGRATION of Redis 8.4, and MIGRATESLOTS of Valkey 9 with its two companions. Thread-safe. */
+/**
+ * CLUSTER MIGRATION of Redis 8.4, and MIGRATESLOTS, GETSLOTMIGRATIONS and CANCELSLOTMIGRATIONS of Valkey 9.
+ * Thread-safe.
+ */
 public final class MigrationCommands {
     private static final String SYNTAX = "syntax error";
 
     private final TopologyView view;
     private final MigrationTasks migrations;
 
-    /** Gets the words behind the subcommand, in lower case. */
+    /** A handler that receives the arguments after the subcommand, in lower case. */
     @FunctionalInterface
     private interface Body {
         void run(List<String> words, RespWriter reply) throws IOException, InterruptedException;
@@ -146,7 +149,7 @@ public final class MigrationCommands {
         reply.ok();
     }
 
-    /** Of pairs of a first and a last one. */
+    /** Parses pairs of first and last slot. */
     private static BitSet slots(List<String> words) {
         if (words.isEmpty() || words.size() % 2 != 0) {
             throw new IllegalArgumentException(SYNTAX);

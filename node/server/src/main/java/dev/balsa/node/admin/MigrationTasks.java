@@ -27,8 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Slots that were ordered to a node, as Redis and Valkey do it. They move by the orders of their groups, whatever
- * becomes of this node; only the list of tasks is in its memory, as it is there. Thread-safe by its lock; blocks.
+ * Slot migrations to a node, as requested through the Redis and Valkey commands. The source groups store the requests,
+ * so the migrations survive a failure of this node. Only the task list is in its memory, as in Redis. Thread-safe
+ * (synchronized); the methods block.
  */
 final class MigrationTasks {
     private static final int ENDED_KEPT = 100;
@@ -44,14 +45,14 @@ final class MigrationTasks {
 
     enum State { RUNNING, DONE, CANCELLED }
 
-    /** Slots that are to go to a node. */
+    /** A request to migrate slots to a node. */
     record MigrationRequest(BitSet slots, String node) {}
 
     /**
-     * A request, and how far it was when somebody last asked.
+     * A request and its state at the last query.
      *
      * @param source the node that led the first of its slots
-     * @param endMillis 0: it runs
+     * @param endMillis 0 while the task is running
      */
     record Task(String id, MigrationRequest request, int group, String source, long startMillis, State state,
             long endMillis) {
@@ -66,7 +67,7 @@ final class MigrationTasks {
         this.cluster = metadata.cluster();
     }
 
-    /** Orders all, or nothing. */
+    /** Starts all of the migrations, or none. */
     synchronized List<Task> begin(List<MigrationRequest> policy) throws IOException, InterruptedException {
         requirePossible();
         List<Task> begun = new ArrayList<>();
@@ -75,8 +76,8 @@ final class MigrationTasks {
         shown.values().forEach(one -> one.requests().values().forEach(taken::or));
         for (MigrationRequest request : policy) {
             if (taken.intersects(request.slots())) {
-                throw new IllegalStateException("some of these slots are on their way already: wait for the end, or"
-                        + " cancel that first");
+                throw new IllegalStateException(
+                        "some of these slots are already being migrated: wait for that migration, or cancel it first");
             }
             taken.or(request.slots());
         }
@@ -99,23 +100,25 @@ final class MigrationTasks {
 
     private void requirePossible() throws IOException, InterruptedException {
         if (!metadata.readRetrying().groups().isDone()) {
-            throw new IllegalStateException("the number of groups is changing, and slots move with it: wait for the"
-                    + " end, or end it with 'balsa cluster cancel'");
+            throw new IllegalStateException("resharding to a new number of groups is in progress: wait for it, or stop"
+                    + " it with 'balsa cluster cancel'");
         }
         if (!cluster.mayMove().getAsBoolean()) {
             throw new IllegalStateException(ClusterClient.MAY_NOT_MOVE);
         }
     }
 
-    /** Of the groups that a node leads, or is to, the one with the fewest slots; if there is none, a new one. */
+    /**
+     * Returns the group with the fewest slots that a node leads or is assigned to lead. Creates one if there is none.
+     */
     private ClusterMap.Group groupOf(String node) throws IOException, InterruptedException {
         PlacementPolicy policy = metadata.cached().groups().policy();
         Optional<ClusterMap.Group> led = cluster.leaders().map().groups().stream()
                 .filter(group -> leader(group).equals(node) || node.equals(policy.leaders().get(group.id())))
                 .min(Comparator.comparingInt(group -> group.slotSet().cardinality()));
         if (led.isEmpty() && policy.drained().contains(node)) {
-            throw new IllegalStateException("node " + node + " is drained and leads nothing. First: balsa cluster"
-                    + " drain " + node + " --undo");
+            throw new IllegalStateException("node " + node + " is drained and cannot lead. Undo the drain first: balsa"
+                    + " cluster drain " + node + " --undo");
         }
         return led.isPresent() ? led.get() : bootstrap(node);
     }
@@ -132,7 +135,7 @@ final class MigrationTasks {
                 state.groups().bootstrap(map.groups().stream().map(ClusterMap.Group::id).toList(),
                         List.of(initialMembers));
         if (!metadata.compareAndSet(plan)) {
-            throw new IllegalStateException("somebody else changes the cluster now: try again");
+            throw new IllegalStateException("the cluster is being changed concurrently: try again");
         }
         int id = plan.bootstrapping().lastKey();
         for (int look = 0; look < BOOTSTRAP_ROUNDS; look++) {
@@ -144,8 +147,8 @@ final class MigrationTasks {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        throw new IllegalStateException("node " + node + " leads no group, and the one that is founded for it is not"
-                + " there yet: see whether all nodes are up (balsa status), and try again");
+        throw new IllegalStateException("node " + node + " leads no group, and the bootstrap of a new group for it"
+                + " timed out: check that all nodes are up (balsa status), and try again");
     }
 
     private Task task(MigrationRequest request) throws IOException, InterruptedException {
@@ -173,10 +176,10 @@ final class MigrationTasks {
         }
     }
 
-    /** The newest first. */
+    /** Returns the tasks, newest first. */
     synchronized List<Task> tasks() throws IOException, InterruptedException {
         if (tasks.stream().anyMatch(task -> task.state() == State.RUNNING)) {
-            // Twice: slots that change their group between two questions are ordered in neither answer.
+            // Two queries, because slots that change groups during one query appear in none of its reports.
             List<Map<ClusterMap.Group, SlotReport>> looks = List.of(shown(), shown());
             tasks.replaceAll(task -> task.state() == State.RUNNING ? updated(task, looks) : task);
         }
@@ -194,13 +197,13 @@ final class MigrationTasks {
         if (!missing.isEmpty()) {
             return task.ended(State.CANCELLED);
         }
-        // Whoever hears that it is done asks for the map next.
+        // A client that sees the task as done reads the map next, so the map must show the result.
         ClusterMap.Group target = cluster.leaders().map().group(task.group());
         boolean mapped = target != null && without(task.request().slots(), target.slotSet()).isEmpty();
         return mapped ? task.ended(State.DONE) : task;
     }
 
-    /** Returns how many were running. What has moved stays where it is. */
+    /** Cancels the matching tasks and returns how many were running. Slots that have already moved stay moved. */
     synchronized int cancel(Predicate<Task> chosen) throws IOException, InterruptedException {
         List<Task> running =
                 tasks().stream().filter(task -> task.state() == State.RUNNING && chosen.test(task)).toList();

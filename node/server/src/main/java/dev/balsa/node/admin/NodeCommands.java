@@ -36,7 +36,7 @@ final class NodeCommands {
         reply.bulk(Long.toString(now.getNano() / 1000));
     }
 
-    // LOLWUT [VERSION version] [width ...]: a raft of logs, as wide as asked.
+    // LOLWUT [VERSION version] [width ...]: draws a raft of logs of the requested width.
     private static void lolwut(AdminCall call) {
         int at = call.args().count() > 1 && call.args().is(1, "VERSION") ? 3 : 1;
         int width = 46;
@@ -50,7 +50,7 @@ final class NodeCommands {
         text.append(" ".repeat(width / 2)).append("|__\\\n");
         text.append(" ".repeat(width / 2)).append("|\n");
         for (int log = 0; log < 3; log++) {
-            // Every log begins a little later: no two rafts are cut alike.
+            // Staggers the logs.
             text.append(" ".repeat(3 - log)).append("(@)").append("=".repeat(width - 4)).append(")\n");
         }
         text.append("~".repeat(width + 4)).append('\n');

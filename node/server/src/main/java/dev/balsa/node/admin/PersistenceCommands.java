@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SAVE, BGSAVE, LASTSAVE and SHUTDOWN are about the dump of this node, as in Redis; BGREWRITEAOF has every group here
- * take a snapshot, which shortens its log. Immutable.
+ * SAVE, BGSAVE, LASTSAVE and SHUTDOWN apply to this node's dump, as in Redis. BGREWRITEAOF makes every local replica
+ * take a snapshot, which compacts its log. Immutable.
  *
  * @param savePoints the value of {@code save}
  */
@@ -101,19 +101,19 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
             if (save || !noSave && dumpIsDue()) {
                 saveAndStop(call, now, force || !save);
             } else {
-                // Answers nothing: as with Redis, the client sees its connection close.
+                // No reply: as with Redis, the client sees its connection close.
                 call.later();
                 node.shutdown(now);
             }
         }
     }
 
-    /** As with Redis, who has save points finds everything in the dump. */
+    /** As in Redis, a shutdown writes the dump if save points are configured. */
     private boolean dumpIsDue() {
         return !savePoints.get().isEmpty() && node.changesSinceDump() > 0;
     }
 
-    /** @param anyway also without a dump: the log has everything */
+    /** @param anyway true to stop even if the dump fails; the log has all data */
     private void saveAndStop(AdminCall call, boolean now, boolean anyway) {
         call.later();
         RespWriter refused = new RespWriter(64);

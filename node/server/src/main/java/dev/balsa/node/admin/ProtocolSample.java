@@ -3,7 +3,7 @@ package dev.balsa.node.admin;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 
-/** DEBUG PROTOCOL: a value of each type that the protocol has, for tests of clients. */
+/** DEBUG PROTOCOL: a sample value of each RESP type, for client tests. */
 final class ProtocolSample {
     static final String TYPES = "string|integer|double|bignum|null|array|set|map|attrib|push|verbatim|true|false";
 
@@ -49,7 +49,7 @@ final class ProtocolSample {
         }
     }
 
-    /** RESP2 has none; a reply follows either way. */
+    /** RESP2 has no attributes. A reply follows in both protocols. */
     private static void attribute(RespWriter reply) {
         if (reply.protocol() > 2) {
             reply.raw(ATTRIBUTES, 0, ATTRIBUTES.length);

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** ROLE, WAIT, WAITAOF, FAILOVER: Raft in the words of Redis replication. Immutable. */
+/** ROLE, WAIT, WAITAOF and FAILOVER, which present Raft in the terms of Redis replication. Immutable. */
 record ReplicationCommands(NodeState node, Settings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationCommands.class);
 
-    /** How often a waiting WAIT looks again. */
+    /** The poll interval of a blocked WAIT. */
     private static final long LOOK_MILLIS = 5;
 
     List<AdminRow> table() {
@@ -67,7 +67,7 @@ record ReplicationCommands(NodeState node, Settings settings) {
         }
     }
 
-    /** Milliseconds; null after an error. */
+    /** Parses a timeout in milliseconds. On failure, writes the error and returns null. */
     private static @Nullable Long timeout(AdminCall call, int i) {
         Long millis = call.number(i, "timeout is not an integer or out of range");
         if (millis == null) {
@@ -94,11 +94,11 @@ record ReplicationCommands(NodeState node, Settings settings) {
             return;
         }
         if (!settings.value("appendfsync").equals("always")) {
-            call.reply().error("ERR WAITAOF cannot know what is on disk with appendfsync "
+            call.reply().error("ERR WAITAOF cannot confirm an fsync with appendfsync "
                     + settings.value("appendfsync")
-                    + ". Use appendfsync always, where every acknowledged write is.");
+                    + ". Use appendfsync always, which syncs every write before it is acknowledged.");
         } else {
-            // Every replica syncs an entry before it acknowledges it, and this one before it counts itself.
+            // A follower syncs an entry before acknowledging it, and the leader syncs before counting its own copy.
             new Wait(call, wanted, timeout, (reply, replicas) -> {
                         reply.array(2);
                         reply.integer(1);
@@ -108,12 +108,12 @@ record ReplicationCommands(NodeState node, Settings settings) {
         }
     }
 
-    /** How a count of replicas is replied. */
+    /** Writes the reply for a count of replicas. */
     private interface Answer {
         void write(RespWriter reply, long replicas);
     }
 
-    /** A client that waits for replicas. On its loop. */
+    /** A client that waits for replicas. Runs on the client's loop. */
     private final class Wait {
         private final AdminCall call;
         private final long wanted;
@@ -156,8 +156,8 @@ record ReplicationCommands(NodeState node, Settings settings) {
     }
 
     /**
-     * How many other replicas have everything up to {@code targets}. Groups led here know it exactly; of a group led
-     * elsewhere, what was acknowledged is on a majority, and no more can be said here.
+     * Returns how many other replicas have all entries up to {@code targets}. The count is exact for groups that this
+     * node leads. For other groups, it is only known that acknowledged writes are on a quorum.
      */
     private long acknowledged(Map<Integer, Long> targets) {
         long fewest = Long.MAX_VALUE;
@@ -217,14 +217,14 @@ record ReplicationCommands(NodeState node, Settings settings) {
         } else {
             var _ = node.transferAll(target).whenComplete((done, failure) -> {
                 if (failure != null || !done) {
-                    LOG.warn("FAILOVER left groups led here", failure);
+                    LOG.warn("FAILOVER did not transfer the leadership of all groups", failure);
                 }
             });
             call.reply().ok();
         }
     }
 
-    /** Id of the other member at a host and one of its client ports, null if there is none. */
+    /** Returns the ID of the other member with this host and client or cluster port, or null. */
     private @Nullable String nodeAt(String host, String port) {
         for (ClusterMap.Node other : node.map().nodes()) {
             boolean here = port.equals(Integer.toString(other.port()))

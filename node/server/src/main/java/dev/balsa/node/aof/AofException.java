@@ -3,7 +3,7 @@ package dev.balsa.node.aof;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** An appendonly file that cannot be read to its end. The message names file and byte. */
+/** Thrown when an append-only file cannot be read to its end. The message names the file and the byte offset. */
 final class AofException extends IOException {
     private static final long serialVersionUID = 1;
 

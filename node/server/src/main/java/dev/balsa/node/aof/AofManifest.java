@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /*
  *     file appendonly.aof.2.base.rdb seq 2 type b        at most one
- *     file appendonly.aof.1.incr.aof seq 1 type h        history: what the base file has made unnecessary
- *     file appendonly.aof.3.incr.aof seq 3 type i        in the order in which they are to be read
+ *     file appendonly.aof.1.incr.aof seq 1 type h        history, superseded by the base file
+ *     file appendonly.aof.3.incr.aof seq 3 type i        increments, in replay order
  */
 
 /**
- * Which files an appendonly directory consists of, in Redis 7 and later. Immutable.
+ * The manifest of a multi-part append-only directory (Redis 7 and later). Immutable.
  *
- * @param base null: none
- * @param increments names of files
+ * @param base the name of the base file, or null
+ * @param increments the names of the incremental files
  */
 record AofManifest(@Nullable String base, List<String> increments) {
     static final String SUFFIX = ".manifest";
@@ -39,7 +39,8 @@ record AofManifest(@Nullable String base, List<String> increments) {
             boolean falls = line != null && line.type == 'i' && line.sequence <= lastSequence;
             if (line == null || second || falls) {
                 throw new IOException(file + ", line " + (i + 1) + ": " + (second ? "a second base file"
-                        : falls ? "a sequence number that does not rise" : "no file, sequence number and type"));
+                        : falls ? "the sequence number does not increase"
+                                : "expected a file, a sequence number and a type"));
             }
             if (line.type == 'b') {
                 base = line.name;
@@ -55,7 +56,7 @@ record AofManifest(@Nullable String base, List<String> increments) {
     }
 
     private record Line(String name, long sequence, char type) {
-        /** Null if it is none. Pairs of words that are not known are for later versions. */
+        /** Returns null for an invalid line. Unknown key-value pairs are ignored for forward compatibility. */
         static @Nullable Line parse(String text) {
             String name = "";
             long sequence = 0;

@@ -9,13 +9,13 @@ import java.util.Arrays;
 
 /*
  *     *2 \r\n $6 \r\n SELECT \r\n $1 \r\n 0 \r\n          a command
- *     #TS:1700000000 \r\n                                 a remark, only between commands
+ *     #TS:1700000000 \r\n                                 an annotation, only between commands
  *
- * The buffer holds one command, so memory depends on the largest one and not on the file. A file that ends within a
- * command was cut by a crash; anything else that does not fit is damage.
+ * The buffer holds one command, so memory use depends on the largest command, not on the file size. A file that ends
+ * within a command was truncated by a crash; any other syntax error is corruption.
  */
 
-/** The commands of an appendonly file, one after the other. Owned by one thread. */
+/** Reads the commands of an append-only file in sequence. Owned by one thread. */
 public final class AofReader {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int COMMAND_MAX_BYTES = Integer.MAX_VALUE - 64;
@@ -25,13 +25,13 @@ public final class AofReader {
     private final Path file;
     private final FileChannel channel;
     private byte[] buffer = new byte[BUFFER_BYTES];
-    private long before; // bytes of the file before buffer[0]
-    private int start; // of the command at hand
+    private long before; // The file offset of buffer[0].
+    private int start; // The start of the current command.
     private int at;
     private int end;
     private boolean torn;
 
-    /** @param from where the first command begins */
+    /** @param from the offset of the first command */
     public AofReader(Path file, FileChannel channel, long from) throws IOException {
         this.file = file;
         this.channel = channel;
@@ -39,12 +39,12 @@ public final class AofReader {
         channel.position(from);
     }
 
-    /** Where the command that {@link #next} gave last begins, or, at the end, what is left of one. */
+    /** Returns the offset of the command last read by {@link #next} or, at the end, of the truncated command. */
     public long offset() {
         return before + start;
     }
 
-    /** Whether the file ended within a command. */
+    /** Returns whether the file ended within a command. */
     public boolean isTorn() {
         return torn;
     }
@@ -53,7 +53,7 @@ public final class AofReader {
         return new AofException(file, offset(), text);
     }
 
-    /** Makes {@code into} the next command, valid until the one after it; false at the end of the file. */
+    /** Reads the next command into {@code into}, which is valid until the next call. Returns false at end of file. */
     public boolean next(Args into) throws IOException {
         do {
             start = at;
@@ -65,8 +65,8 @@ public final class AofReader {
             return false;
         }
         if (buffer[at] != '*') {
-            throw problem(offset() == 0 ? "this is neither a dump nor an appendonly file"
-                    : "no command begins here. 'redis-check-aof --fix' cuts the file off before what is damaged");
+            throw problem(offset() == 0 ? "not an RDB dump or an append-only file"
+                    : "expected the start of a command. 'redis-check-aof --fix' truncates the file before the damage");
         }
         int count = number(ARGUMENTS_MAX);
         if (count == END) {
@@ -108,7 +108,7 @@ public final class AofReader {
     }
 
     private AofException damaged() {
-        return problem("a damaged command. 'redis-check-aof --fix' cuts the file off before it");
+        return problem("a damaged command. 'redis-check-aof --fix' truncates the file before it");
     }
 
     private boolean tears() {
@@ -116,7 +116,7 @@ public final class AofReader {
         return false;
     }
 
-    /** The number behind the letter at hand, to the end of its line; {@link #END} if the file ends before that. */
+    /** Parses the number after the current type byte, up to the line end. Returns {@link #END} if it is truncated. */
     private int number(int max) throws IOException {
         at++;
         long number = 0;
@@ -148,7 +148,7 @@ public final class AofReader {
         return false;
     }
 
-    /** Whether so many bytes follow; they are in the buffer then. */
+    /** Returns whether this many more bytes exist, and reads them into the buffer if so. */
     private boolean has(long bytes) throws IOException {
         return end - at >= bytes || fill(bytes);
     }
@@ -178,7 +178,7 @@ public final class AofReader {
         while (end - at < bytes) {
             int read = channel.read(into);
             if (read < 0) {
-                throw problem("the file became shorter while it was read");
+                throw problem("the file was truncated while it was being read");
             }
             end += read;
         }

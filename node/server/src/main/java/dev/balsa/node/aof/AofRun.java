@@ -18,12 +18,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /*
- * Redis writes what a command did and not what it was: times are moments, what was picked by chance is named, keys that
- * died are deleted. So running the commands gives the same values again, as long as nothing dies meanwhile
- * (Keyspace.timeOfLoading). Scripts stand in old files as they were called.
+ * Redis logs the effects of commands: times are absolute, random choices are explicit, and expired keys are deleted. A
+ * replay therefore yields the same values, provided that nothing expires during it (Keyspace.timeOfLoading). Old files
+ * contain scripts as they were called.
  */
 
-/** Runs the commands of an appendonly file against a keyspace. Owned by the thread that owns the keyspace. */
+/** Replays the commands of an append-only file against a keyspace. Owned by the thread that owns the keyspace. */
 final class AofRun {
     private static final int SLICE = 1024;
     private static final int XCLAIM_FIRST_OPTION = 6;
@@ -40,7 +40,7 @@ final class AofRun {
     private int database;
     private long commands;
 
-    /** @param odd hears of commands that did not do what they did in Redis */
+    /** @param odd receives a warning for each command whose result differs from that in Redis */
     AofRun(Keyspace keyspace, Consumer<String> odd, @Nullable EntryTimes times) {
         this.times = times;
         this.keyspace = keyspace;
@@ -54,16 +54,14 @@ final class AofRun {
         return commands;
     }
 
-    /** Hears how far the reading has come. */
+    /** Listener for the progress of the replay. */
     interface Progress {
         void moved(long offset, long commands);
     }
 
-    /**
-     * Runs all commands; returns where the file is to be cut, because it ends within a command or a transaction, or -1.
-     */
+    /** Runs all commands. Returns the offset of a truncated final command or transaction, or -1 if there is none. */
     long run(AofReader in, Progress progress) throws IOException {
-        // Redis begins each file in the first database.
+        // Redis starts each file in database 0.
         database = 0;
         while (in.next(args)) {
             if (args.is(0, "MULTI")) {
@@ -90,7 +88,7 @@ final class AofRun {
         return in.isTorn() ? in.offset() : -1;
     }
 
-    /** Keeps the commands up to EXEC; false if the file ends before it. */
+    /** Queues the commands up to EXEC. Returns false if the file ends first. */
     private boolean queues(AofReader in, List<Args> queued) throws IOException {
         while (in.next(args)) {
             if (args.is(0, "EXEC")) {
@@ -159,12 +157,13 @@ final class AofRun {
     private void select(AofReader in, String index) throws IOException {
         int chosen = index.matches("[0-9]{1,6}") ? Integer.parseInt(index) : Integer.MAX_VALUE;
         if (chosen >= keyspace.databases()) {
-            throw in.problem("database " + index + " is beyond the " + keyspace.databases() + " there can be");
+            throw in.problem(
+                    "database " + index + " is out of range: the limit is " + keyspace.databases() + " databases");
         }
         database = chosen;
     }
 
-    /** Name and key. */
+    /** Returns the command name and key, for messages. */
     private static String shown(Args words) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < Math.min(2, words.count()); i++) {

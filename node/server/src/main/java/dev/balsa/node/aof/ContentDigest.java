@@ -30,13 +30,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A 128-bit digest of what clients can see of keys, however they are kept and in whatever order the members of a set
- * came. Two servers of which one was told what the other did have the same, though a copy and changes reached them at
- * different times. Immutable.
+ * A 128-bit digest of the client-visible content of keys, independent of their encoding and of the order of set
+ * members. A master and its replica have the same digest, regardless of when the replica took its full copy. Immutable.
  *
- * @param high sum over the keys of their first hash
- * @param low sum over the keys of their second hash
- * @param keys how many there are
+ * @param high the sum of the first hash of each key
+ * @param low the sum of the second hash of each key
+ * @param keys the number of keys
  */
 public record ContentDigest(long high, long low, long keys) {
     public static final ContentDigest NOTHING = new ContentDigest(0, 0, 0);
@@ -60,7 +59,7 @@ public record ContentDigest(long high, long low, long keys) {
         return digests;
     }
 
-    /** Visits each library and each key, without what Redis does not replicate; reads the view to its end. */
+    /** Visits each library and key, omitting state that Redis does not replicate. Reads the view to its end. */
     static void forEachReplicated(Snapshot snapshot, boolean exact, Consumer<KeyDigest> visitor) {
         snapshot.libraries().forEach((name, code) -> visitor.accept(
                 new KeyDigest(() -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
@@ -90,7 +89,7 @@ public record ContentDigest(long high, long low, long keys) {
         return fold(state ^ new Value(entry, exact, false, now).hash(), P0);
     }
 
-    /** That of both together, which have no key in common. */
+    /** Returns the digest of the union of two disjoint key sets. */
     public ContentDigest plus(ContentDigest other) {
         return new ContentDigest(high + other.high, low + other.low, keys + other.keys);
     }
@@ -108,7 +107,7 @@ public record ContentDigest(long high, long low, long keys) {
         return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
     }
 
-    /** One value. */
+    /** Hashes one value. */
     private static final class Value {
         private final EntryView entry;
         private final boolean exact;
@@ -138,23 +137,23 @@ public record ContentDigest(long high, long low, long keys) {
             return state;
         }
 
-        /** What has an order. */
+        /** Adds a part whose order matters. */
         private void next(long part) {
             state = fold(state ^ part, P1) + 1;
         }
 
-        /** What has none. */
+        /** Adds a part whose order does not matter. */
         private void with(long part) {
             state += fold(part ^ P0, P2);
         }
 
-        /** A number and its text are the same. */
+        /** A number and its decimal text have the same hash. */
         private long text(StringView of) {
             return of.isNumber() ? Xxh3.hash(MemorySegment.ofArray(digits), 0, Decimal.write(of.number(), digits))
                     : Xxh3.hash(of.memory(), of.offset(), of.byteLength());
         }
 
-        /** PFCOUNT caches its result in the header of a HyperLogLog, and Balsa does not. */
+        /** Redis' PFCOUNT caches its result in the header of a HyperLogLog, and Balsa's does not. */
         private void string() {
             if (entry.isInteger()) {
                 next(text(view.number(entry.integer())));
@@ -216,7 +215,7 @@ public record ContentDigest(long high, long low, long keys) {
             }
         }
 
-        /** Dead ones may be there or not. */
+        /** Skips expired fields, which may or may not have been removed yet. */
         private void field(long name, long value, long deadline) {
             if (deadline == 0 || deadline > now) {
                 with(fold(name ^ P1, P0) ^ fold(value ^ deadline, P1));
@@ -276,10 +275,7 @@ public record ContentDigest(long high, long low, long keys) {
             next(id.seq());
         }
 
-        /**
-         * When consumers were there no server tells another. Before version 7, XCLAIM leaves messages pending that are
-         * deleted.
-         */
+        /** Consumer activity times are not replicated. Before Redis 7, XCLAIM leaves deleted messages pending. */
         private void group(Stream stream, StreamGroup group) {
             next(bytes(group.name()));
             next(group.last());

@@ -10,21 +10,21 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Reads a dump that may be larger than memory. Functions. */
+/** Reads a dump that may be larger than memory. Stateless. */
 public final class DumpSlices {
     private static final int DATABASES = 16_384;
     private static final long ARENA_BYTES = 32L << 30;
 
     private DumpSlices() {}
 
-    /** Takes some of the keys. */
+    /** Receives one slice of the keys. */
     @FunctionalInterface
     public interface SliceConsumer {
-        /** @param view of these keys, also those that are due, and of all functions; closed by who gives it */
+        /** @param view the keys of the slice, including expired ones, and all functions; the caller closes it */
         void take(Snapshot view) throws IOException;
     }
 
-    /** Gives all keys of a file, some at a time; functions come with the first ones. */
+    /** Delivers all keys of a file in slices. The functions come with the first slice. */
     public static void read(Path file, RedisData.Listener listener, SliceConsumer taker) throws IOException {
         try (Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

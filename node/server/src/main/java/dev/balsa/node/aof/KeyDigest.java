@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * What a replica of Redis has of one key or one function library. Immutable.
+ * The digest of one key or function library, as a Redis replica would have it. Immutable.
  *
- * @param name the database and the key, or the library, for people; each is unique
+ * @param name a unique, readable name: the database and the key, or the library
  * @param slot {@link #LIBRARY} for a library
  * @param expiryMillis 0 if it has no TTL
  */

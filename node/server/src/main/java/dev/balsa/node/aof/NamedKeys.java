@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that commands of appendonly files name, by hashes of 8 bytes: one more may seem to be among them, and none
- * is missing. Owned by one thread.
+ * The set of keys that the commands in append-only files name, stored as 8-byte hashes. False positives are possible,
+ * false negatives are not. Owned by one thread.
  */
 final class NamedKeys {
     private static final Set<String> ANY_KEY = Set.of("flushall", "flushdb", "swapdb");
@@ -27,7 +27,7 @@ final class NamedKeys {
 
     private NamedKeys() {}
 
-    /** Null if a command concerns keys that it does not name. */
+    /** Collects the keys. Returns null if a command may affect keys that it does not name. */
     static @Nullable NamedKeys in(List<Path> files) throws IOException {
         NamedKeys named = new NamedKeys();
         Args command = new Args();
@@ -67,7 +67,7 @@ final class NamedKeys {
         hashes[count++] = hash;
     }
 
-    /** In their order, each once. */
+    /** Sorts the hashes and removes duplicates. */
     private void tidy() {
         Arrays.sort(hashes, 0, count);
         int kept = 0;

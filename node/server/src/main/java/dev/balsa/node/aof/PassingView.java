@@ -18,11 +18,11 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 
 /*
- *     dump       a b c d e f g h ...        all but c and f pass by, whenever somebody looks
- *     changes    INCR c   DEL f   SET x 1   c, f and x are held in memory, and changed there
+ *     dump       a b c d e f g h ...        all keys but c and f are streamed from the file on each iteration
+ *     changes    INCR c   DEL f   SET x 1   c, f and x are loaded into memory and modified there
  */
 
-/** The keys of a dump and of the changes behind it, of which only those in memory that change. Owned by one thread. */
+/** A view of a dump plus later changes that holds only the changed keys in memory. Owned by one thread. */
 final class PassingView implements Snapshot {
     private final Path dump;
     private final NamedKeys named;
@@ -31,9 +31,9 @@ final class PassingView implements Snapshot {
     private final long[] sizesWithExpiry;
 
     /**
-     * Reads the dump once, so that what is wrong with it is known.
+     * Reads the dump once, so that errors in it are detected early.
      *
-     * @param keyspace empty; then has what changes
+     * @param keyspace an empty keyspace, which receives the changed keys
      */
     PassingView(Path dump, NamedKeys named, RedisData changes, Keyspace keyspace, RedisData.Listener listener)
             throws IOException {
@@ -75,7 +75,7 @@ final class PassingView implements Snapshot {
             command.run(Commands.call(state, restore, reply).next(database, 0));
         }
         if (reply.length() == 0 || reply.array()[0] != '+') {
-            throw new UncheckedIOException(new IOException("a value cannot be held: "
+            throw new UncheckedIOException(new IOException("cannot load a value into memory: "
                     + new String(reply.array(), 0, reply.length(), StandardCharsets.ISO_8859_1).strip()));
         }
     }

@@ -17,28 +17,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /*
- * What a Redis with these names has in its directory, and which of it counts:
+ * The data files in a Redis directory, in order of precedence:
  *
  *     appendonlydir/appendonly.aof.manifest     since 7.0: a base file, then increments
- *     appendonly.aof                            up to 6.2: maybe a dump first, then commands
- *     dump.rdb                                  counts if there is neither of these, or with appendonly no
+ *     appendonly.aof                            up to 6.2: an optional RDB preamble, then commands
+ *     dump.rdb                                  used if neither of these exists, or with appendonly no
  */
 
-/** The files that hold the data of a Redis, in the order in which they are read. Immutable. */
+/** The data files of a Redis server, in the order in which they are read. Immutable. */
 public final class RedisData {
     /**
-     * How a Redis calls its files.
+     * The file names in a Redis configuration.
      *
-     * @param dump empty: it has none
-     * @param appendOnly whether its appendonly file counts
+     * @param dump empty if the server has no dump
+     * @param appendOnly whether the append-only file is enabled
      */
     public record Names(String dump, String appendFile, String appendDirectory, boolean appendOnly) {
         static final Names DEFAULT = new Names("dump.rdb", "appendonly.aof", "appendonlydir", true);
     }
 
-    /** Hears what there is to say while files are read. */
+    /** Listener for warnings and progress while files are read. */
     public interface Listener {
-        /** Of one who has heard it all before. */
+        /** Discards everything, for a second pass over the same files. */
         Listener NONE = new Listener() {
             @Override
             public void odd(String line) {}
@@ -47,13 +47,13 @@ public final class RedisData {
             public void moved(Path file, long bytes) {}
         };
 
-        /** Something was mended or left out: one line for people. */
+        /** Reports that data was repaired or skipped, as one readable line. */
         void odd(String line);
 
-        /** How far the reading has come. */
+        /** Reports how many bytes of a file have been read. */
         void moved(Path file, long bytes);
 
-        /** A field in the head of a dump. */
+        /** Reports an AUX field in the header of a dump. */
         default void field(String name, byte[] value) {}
     }
 
@@ -83,7 +83,7 @@ public final class RedisData {
         this.passedOver = passedOver;
     }
 
-    /** What a Redis would load that starts in this directory; null: there is nothing. */
+    /** Returns the files that Redis would load when started in this directory, or null if there are none. */
     public static @Nullable RedisData in(Path directory, Names names) throws IOException {
         Path dump = directory.resolve(names.dump());
         boolean isDump = !names.dump().isEmpty() && Files.isRegularFile(dump);
@@ -101,7 +101,7 @@ public final class RedisData {
         Path manifest = files.resolve(names.appendFile() + AofManifest.SUFFIX);
         if (Files.exists(manifest)) {
             AofManifest read = AofManifest.read(manifest);
-            // An upgrade to 7.0 that was interrupted: the file is named already, and not yet moved.
+            // An interrupted upgrade to Redis 7.0: the manifest already lists the file, which has not been moved yet.
             boolean moves = names.appendFile().equals(read.base()) && read.increments().isEmpty()
                     && Files.exists(file) && !Files.exists(files.resolve(names.appendFile()));
             return moves ? new RedisData(file, List.of(file), true) : listed(manifest, read);
@@ -117,14 +117,14 @@ public final class RedisData {
         read.increments().forEach(name -> files.add(manifest.resolveSibling(name)));
         for (Path file : files) {
             if (!Files.exists(file)) {
-                throw new NoSuchFileException(file.toString(), null, "the manifest beside it names it");
+                throw new NoSuchFileException(file.toString(), null, "it is listed in the manifest");
             }
         }
         Path directory = manifest.getParent();
         return new RedisData(directory == null ? Path.of("") : directory, files, true);
     }
 
-    /** What a path names: a dump, an appendonly file, a manifest, an appendonly directory, or one of a Redis. */
+    /** Resolves a path to a dump, an append-only file, a manifest, an append-only directory or a Redis directory. */
     public static RedisData at(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             boolean manifest = path.toString().endsWith(AofManifest.SUFFIX);
@@ -137,24 +137,24 @@ public final class RedisData {
                     && !String.valueOf(file.getFileName()).startsWith("temp-")).sorted().toList();
         }
         if (manifests.size() > 1) {
-            throw new IOException(path + " has several manifests: name the one meant, e.g. " + manifests.get(0));
+            throw new IOException(path + " has several manifests: specify one, e.g. " + manifests.get(0));
         }
         RedisData found = manifests.isEmpty() ? in(path, Names.DEFAULT) : at(manifests.get(0));
         if (found == null) {
             throw new NoSuchFileException(path.toString(), null,
-                    "there is no appendonlydir, appendonly.aof or dump.rdb; if they have other names, name the file");
+                    "there is no appendonlydir, appendonly.aof or dump.rdb; if the file has another name, specify it");
         }
         return found;
     }
 
-    /** Whether a file begins like a dump; an appendonly file may do that, too, and then says so. */
+    /** Returns whether a file starts with an RDB header, as an append-only file with a preamble also does. */
     private static boolean isDump(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             return beginsWithDump(channel);
         }
     }
 
-    /** Behind a dump, Redis reads nothing. But a file may be an appendonly one that was given another name. */
+    /** Redis ignores data after a dump, but the file may be a renamed append-only file. */
     private static boolean commandsFollow(FileChannel channel, long from) throws IOException {
         ByteBuffer next = ByteBuffer.allocate(1);
         return channel.read(next, from) == 1 && (next.get(0) == '*' || next.get(0) == '#');
@@ -163,23 +163,23 @@ public final class RedisData {
     private static boolean beginsWithDump(FileChannel channel) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(6);
         while (head.hasRemaining() && channel.read(head, head.position()) > 0) {
-            // Reads on.
+            // Reads until the buffer is full or the file ends.
         }
         String magic = new String(head.array(), 0, head.position(), StandardCharsets.ISO_8859_1);
         return magic.startsWith("REDIS") || magic.equals("VALKEY");
     }
 
-    /** Whether these are appendonly files. */
+    /** Returns whether these are append-only files. */
     public boolean isAppendOnly() {
         return appendOnly;
     }
 
-    /** The dump that it begins with, if there is one and commands follow in files of their own; else null. */
+    /** Returns the first file if it is a dump and command files follow it, or else null. */
     @Nullable Path base() throws IOException {
         return files.size() > 1 && isDump(files.getFirst()) ? files.getFirst() : null;
     }
 
-    /** What comes behind {@link #base}. */
+    /** Returns the files after {@link #base}. */
     RedisData changes() {
         return new RedisData(place, files.subList(1, files.size()), true, List.of(), times);
     }
@@ -193,12 +193,12 @@ public final class RedisData {
         return files;
     }
 
-    /** Other data that lies there and does not count. */
+    /** Returns the other data files in the directory, which are ignored. */
     public List<Path> passedOver() {
         return passedOver;
     }
 
-    /** The file or directory, with the number of files in it. */
+    /** Returns the file, or the directory with its number of files. */
     @Override
     public String toString() {
         return files.size() == 1 && place.equals(files.getFirst()) ? place.toString()
@@ -206,10 +206,10 @@ public final class RedisData {
     }
 
     /**
-     * Reads everything into an empty keyspace. Its time is that of loading then: whoever goes on sets it, and what has
-     * died meanwhile is dead.
+     * Reads all files into an empty keyspace, and leaves it in loading mode. Keys that have expired in the meantime
+     * count as expired once the caller sets the time.
      *
-     * @throws IOException naming the file and the byte; the keyspace is to be thrown away
+     * @throws IOException with the file and the byte offset; the keyspace must then be discarded
      */
     public void load(Keyspace keyspace, Listener listener) throws IOException {
         Odd odd = new Odd(listener);
@@ -239,13 +239,13 @@ public final class RedisData {
         if (cut >= 0) {
             String what = file + " ends within a command or transaction that begins at byte " + cut;
             if (!file.equals(files.getLast())) {
-                throw new IOException(what + ", and is not the last file: some of it is missing");
+                throw new IOException(what + ", and is not the last file: data is missing");
             }
-            odd.add(what + ", as after a crash: the " + (channel.size() - cut) + " bytes from there on are left out");
+            odd.add(what + ", as after a crash: the " + (channel.size() - cut) + " bytes from there on are ignored");
         }
     }
 
-    /** Passes on the first lines, and then says how many there were. */
+    /** Forwards the first warnings, and then reports the total. */
     private static final class Odd {
         private final Listener listener;
         private long lines;
@@ -262,12 +262,12 @@ public final class RedisData {
 
         void end() {
             if (lines > ODD_MAX) {
-                listener.odd("... and " + (lines - ODD_MAX) + " more like these, " + lines + " in all");
+                listener.odd("... and " + (lines - ODD_MAX) + " more warnings, " + lines + " in total");
             }
         }
     }
 
-    /** What a dump says beside its keys. */
+    /** Forwards the AUX fields, progress and warnings of a dump. */
     private static final class Head implements RdbListener {
         private final Path file;
         private final Odd odd;

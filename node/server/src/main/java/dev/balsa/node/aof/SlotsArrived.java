@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks the end of a slot migration in a change stream: {@code PING balsa-arrived:1766239400123:0-5460}. No group
- * reports expirations in slots that are being handed over, so this marker stands for all that were due by then.
+ * reports expirations in slots whose ownership is being transferred, so this marker represents all that were due by
+ * then.
  *
  * @param millis log time of the group that serves the slots from here on
  */

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * FLUSHALL and FLUSHDB of one group among several, as streams of changes have them: {@code PING
+ * The marker for FLUSHALL or FLUSHDB of one group among several in a change stream: {@code PING
  * balsa-emptied:all:0-5460}. Immutable.
  *
- * @param database or {@link #ALL}
+ * @param database the database, or {@link #ALL}
  */
 public record SlotsEmptied(int database, List<SlotRange> slots) {
     public static final int ALL = -1;
@@ -23,7 +23,7 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
     private static final String EVERY = "all";
     private static final int AT_ONCE = 1024;
 
-    /** What the PING says. */
+    /** Returns the argument of the PING. */
     public static String text(int database, List<SlotRange> slots) {
         return BEGINNING + (database == ALL ? EVERY : database) + ":" + text(slots);
     }
@@ -32,7 +32,7 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
         return slots.stream().map(range -> range.first() + "-" + range.last()).collect(Collectors.joining(","));
     }
 
-    /** Null: the command is none. */
+    /** Parses the marker. Returns null if the command is not one. */
     public static @Nullable SlotsEmptied of(Args command) {
         if (command.count() != 2 || !command.is(0, "PING") || !command.text(1).startsWith(BEGINNING)) {
             return null;
@@ -51,7 +51,7 @@ public record SlotsEmptied(int database, List<SlotRange> slots) {
         return slots;
     }
 
-    /** Deletes the keys that went. */
+    /** Deletes the flushed keys. */
     void run(Keyspace keyspace) {
         for (int i = 0; i < keyspace.databases(); i++) {
             Database of = keyspace.database(i);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The data of a Redis in this process's memory, on its way to the groups. Nothing reaches them before all of it was
- * read, so a file that cannot be taken over changes nothing. Owned by one thread.
+ * Redis data that is staged in this process's memory for an import. Nothing is sent to the groups until all of it has
+ * been read, so an unusable file changes nothing. Owned by one thread.
  */
 public final class Staging implements AutoCloseable {
     private static final int DATABASES = 16_384;
@@ -36,12 +36,12 @@ public final class Staging implements AutoCloseable {
         this.view = view;
     }
 
-    /** Reads everything. What died of its deadline is left out. */
+    /** Reads all data, without the keys that have expired. */
     public static Staging load(RedisData data, RedisData.Listener listener) throws IOException {
         return at(data, listener, System.currentTimeMillis());
     }
 
-    /** As {@link #load}, with what has died by another time. */
+    /** Like {@link #load}, but expiry is evaluated at the given time. */
     public static Staging at(RedisData data, RedisData.Listener listener, long now) throws IOException {
         Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
         boolean loaded = false;
@@ -62,8 +62,8 @@ public final class Staging implements AutoCloseable {
     }
 
     /**
-     * Reads everything, also what is due: whoever wrote it may have prolonged it since. Of a dump with changes behind
-     * it, only keys that change need memory.
+     * Reads all data including expired keys, because their source may have extended the TTL since. For a dump followed
+     * by changes, only the changed keys are held in memory.
      */
     public static Staging whole(RedisData data, RedisData.Listener listener) throws IOException {
         Path base = data.base();
@@ -89,7 +89,7 @@ public final class Staging implements AutoCloseable {
         }
     }
 
-    /** Returns a copy of the keys that match, without functions. Instead of {@link #forEach}. */
+    /** Returns a copy of the matching keys, without functions. Consumes the view, like {@link #forEach}. */
     public Staging matching(Predicate<byte[]> keys) {
         Keyspace matches = new Keyspace(DATABASES, ARENA_BYTES);
         try {
@@ -108,12 +108,12 @@ public final class Staging implements AutoCloseable {
         }
     }
 
-    /** Whether it was read from appendonly files. */
+    /** Returns whether the data was read from append-only files. */
     public boolean isAppendOnly() {
         return data.isAppendOnly();
     }
 
-    /** How many keys there are. */
+    /** Returns the number of keys. */
     public long keys() {
         long keys = 0;
         for (int i = 0; i < view.databases(); i++) {
@@ -122,7 +122,7 @@ public final class Staging implements AutoCloseable {
         return keys;
     }
 
-    /** The highest database that has keys. */
+    /** Returns the highest database that has keys. */
     public int highestDatabase() {
         int highest = view.databases() - 1;
         while (highest > 0 && view.size(highest) == 0) {
@@ -131,16 +131,16 @@ public final class Staging implements AutoCloseable {
         return highest;
     }
 
-    /** @throws IOException if there are keys in databases beyond so many */
+    /** @throws IOException if there are keys in a database beyond this count */
     public void fitsInto(int databases) throws IOException {
         int highest = highestDatabase();
         if (highest >= databases) {
-            throw new IOException(data + " has keys in database " + highest + ", and there are " + databases
-                    + " databases here: say 'databases " + (highest + 1) + "' in the configuration");
+            throw new IOException(data + " has keys in database " + highest + ", but only " + databases
+                    + " databases are configured: set 'databases " + (highest + 1) + "' in the configuration");
         }
     }
 
-    /** The codes of the libraries of functions. */
+    /** Returns the source code of the function libraries. */
     public Collection<byte[]> libraries() {
         return view.libraries().values();
     }
@@ -150,27 +150,27 @@ public final class Staging implements AutoCloseable {
         view.forEach(visitor);
     }
 
-    /** The same for the same keys and values. Instead of {@link #forEach}. */
+    /** Returns a digest of the keys and values. Consumes the view, like {@link #forEach}. */
     public String digest() {
         return DataDigest.of(view).toString();
     }
 
-    /** Visits what a replica of Redis would have of each key and library. Instead of {@link #forEach}. */
+    /** Visits the digest of each key and library as a Redis replica would have it. Consumes the view. */
     public void forEachDigest(boolean exact, Consumer<KeyDigest> visitor) {
         ContentDigest.forEachReplicated(view, exact, visitor);
     }
 
-    /** Returns the digest of each key and each function library, by name. Instead of {@link #forEach}. */
+    /** Returns the digest of each key and function library, by name. Consumes the view, like {@link #forEach}. */
     public Map<String, ContentDigest> contentsByKey() {
         return ContentDigest.byKey(view);
     }
 
-    /** Writes all keys as a file that Redis loads. Instead of {@link #forEach}. */
+    /** Writes all keys to an RDB file. Consumes the view, like {@link #forEach}. */
     public void save(Path file) throws IOException {
         RdbWriter.save(view, file, RdbSaveOptions.plain(System.currentTimeMillis() / 1000, keyspace.usedBytes()));
     }
 
-    /** How many keys, and from where. */
+    /** Returns the number of keys and their source. */
     @Override
     public String toString() {
         return (keys() == 1 ? "1 key" : keys() + " keys") + " from " + data;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The backups in a store, and the log behind them. Thread-safe; others may write into the store, too. */
+/** The backups in a store, and the change log that follows them. Thread-safe; other writers may share the store. */
 public final class Archive {
     private static final int TAIL_BYTES = 1 << 16;
 
@@ -27,7 +27,7 @@ public final class Archive {
         return store;
     }
 
-    /** All that are whole, the oldest first. */
+    /** Returns all complete backups, oldest first. */
     public List<Backup> backups() throws IOException {
         return backups(store.list(""));
     }
@@ -54,7 +54,11 @@ public final class Archive {
      */
     public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {}
 
-    /** Lists the destination once. @throws UserError if it has no backup */
+    /**
+     * Lists the destination once.
+     *
+     * @throws UserError if it has no backup
+     */
     public Catalog catalog() throws IOException {
         List<Store.Item> items = store.list("");
         List<Backup> found = backups(items);
@@ -76,13 +80,13 @@ public final class Archive {
     }
 
     /**
-     * Where the log ends.
+     * The end of the log.
      *
-     * @param last entries of the groups up to there; empty: nobody has said
+     * @param last the index of each group's last entry up to that point; empty if it was not recorded
      */
     record End(String stream, long place, Map<Integer, Long> last) {}
 
-    /** Where the log behind a backup ends. */
+    /** Returns the end of the log that follows a backup. */
     End end(Backup backup) throws IOException {
         List<LogIndex.Part> log = new LogIndex(store.list(LogPiece.FOLDER)).after(backup);
         String name = log.isEmpty() ? backup.id() + Backup.CHANGES : log.getLast().piece().name();
@@ -100,8 +104,8 @@ public final class Archive {
     }
 
     /**
-     * Deletes what is not needed for any moment since {@code keep} ago; the newest backup always stays. Returns how
-     * many went.
+     * Deletes the files that no recovery point within the retention period {@code keep} needs. The newest backup is
+     * always kept. Returns the number of backups deleted.
      */
     public int prune(Duration keep) throws IOException {
         Instant since = Instant.now().minus(keep);
@@ -110,7 +114,7 @@ public final class Archive {
         int gone = 0;
         while (gone + 1 < all.size() && !all.get(gone + 1).recoveryPoint().isAfter(since)) {
             Backup old = all.get(gone++);
-            // Without its manifest it is no backup any more, whenever this ends.
+            // The manifest goes first, so that an interruption leaves no partial backup.
             store.delete(old.id() + Backup.MANIFEST);
             store.delete(old.id() + Backup.CHANGES);
             store.delete(old.id() + Backup.USERS);
@@ -126,7 +130,7 @@ public final class Archive {
         return gone;
     }
 
-    /** Whether a name is that of a part of the log which none of the remaining backups needs. */
+    /** Returns whether a file is a part of the log that none of the remaining backups needs. */
     private static boolean isObsolete(String name, List<Backup> left) {
         Instant oldest = left.getFirst().recoveryPoint();
         LogPiece piece = LogPiece.of(name);

@@ -9,27 +9,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A backup is an appendonly directory: redis-server and `balsa import` load it as it stands.
+ * A backup is an append-only directory, which redis-server and `balsa import` load unchanged.
  *
- *     ID/data.rdb                      all groups, each a little before the moment
- *     ID/changes.aof                   what they did up to the moment, some milliseconds
+ *     ID/data.rdb                      all groups, each from shortly before the recovery point
+ *     ID/changes.aof                   their changes up to the recovery point, a few milliseconds' worth
  *     ID/users.acl                     the users, as an aclfile
- *     ID/appendonly.aof.manifest       names both, and in remarks all that is below; written last
- *     log/STREAM/FROM-TO-MILLIS.aof    what came later, if the log is kept
- *     users/MILLIS.acl                 the users whenever they changed, if the log is kept
+ *     ID/appendonly.aof.manifest       lists data and changes, with the fields below as comments; written last
+ *     log/STREAM/FROM-TO-MILLIS.aof    later changes, if the log is enabled
+ *     users/MILLIS.acl                 the users after each change, if the log is enabled
  *
  * Revision 2 adds the users and logs the expiration of hash fields. Readers of version 1 can ignore both, so the
- * revision is a remark of its own.
+ * revision is a separate comment.
  */
 
 /**
- * Everything at one moment, by its manifest. Immutable.
+ * The manifest of a full backup at one recovery point. Immutable.
  *
- * @param id begins with the time
- * @param recoveryPoint that it is the state of
- * @param stream in which a node has told of each change
- * @param from place in the stream where the changes in it begin
- * @param to place in the stream that is the moment
+ * @param id starts with a timestamp
+ * @param recoveryPoint the time of the state that the backup holds
+ * @param stream the ID of the node's replication stream that the offsets refer to
+ * @param from the stream offset at which the backup's changes start
+ * @param to the stream offset of the recovery point
  * @param users null if the backup has none
  */
 public record Backup(String id, Instant recoveryPoint, String stream, long from, long to, Part data, Part changes,
@@ -42,12 +42,12 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
     private static final int VERSION = 1;
     private static final String REMARK = "#balsa-";
 
-    /** A file, by its length and its SHA-256. */
+    /** The length and SHA-256 of a file. */
     public record Part(long bytes, String sum) {
         static Part of(String text) throws IOException {
             String[] words = text.split(" ", -1);
             if (words.length != 2) {
-                throw new IOException("'" + text + "' is no length and checksum");
+                throw new IOException("'" + text + "' is not a length and a checksum");
             }
             return new Part(Long.parseLong(words[0]), words[1]);
         }
@@ -58,7 +58,7 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
         }
     }
 
-    /** What its files take. */
+    /** Returns the size of the data and change files. */
     public long bytes() {
         return data.bytes + changes.bytes;
     }
@@ -80,7 +80,7 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
 
     static Backup of(String id, byte[] manifest) throws IOException {
         if (EncryptedStore.isEncrypted(manifest)) {
-            throw new UserError("the backup " + id + " is sealed: name its key with --key-file");
+            throw new UserError("the backup " + id + " is encrypted: specify its key with --key-file");
         }
         Map<String, String> said = new HashMap<>();
         new String(manifest, StandardCharsets.US_ASCII).lines().filter(line -> line.startsWith(REMARK))
@@ -90,7 +90,8 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
                 });
         String version = said.getOrDefault("backup", "");
         if (version.matches("[0-9]{1,9}") && Integer.parseInt(version) > VERSION) {
-            throw new IOException("the backup " + id + " was written by a newer Balsa: use that one to read it");
+            throw new IOException(
+                    "the backup " + id + " was written by a newer release of Balsa: use that release to read it");
         }
         try {
             return new Backup(id, Instant.ofEpochMilli(Long.parseLong(said.getOrDefault("moment", ""))),
@@ -100,7 +101,7 @@ public record Backup(String id, Instant recoveryPoint, String stream, long from,
                     said.containsKey("users") ? Part.of(said.getOrDefault("users", "")) : null,
                     Integer.parseInt(said.getOrDefault("revision", "1")));
         } catch (NumberFormatException | IOException e) {
-            throw new IOException("the backup " + id + " is damaged: its manifest is not whole", e);
+            throw new IOException("the backup " + id + " is damaged: its manifest is incomplete", e);
         }
     }
 }

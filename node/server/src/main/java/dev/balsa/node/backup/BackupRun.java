@@ -27,9 +27,9 @@ public final class BackupRun {
 
     private BackupRun() {}
 
-    /** Copies everything into an archive. If it fails, nothing is there that counts. */
+    /** Writes a full backup to an archive. A failure leaves no valid backup behind. */
     public static Backup run(Origin origin, Archive archive, LongConsumer progress) throws IOException {
-        // Two may begin in the same second.
+        // The random suffix distinguishes backups that start in the same second.
         String id = TIME.format(Instant.now()) + String.format(Locale.ROOT, "-%04x",
                 new SecureRandom().nextInt(NAME_MAX));
         Store store = archive.store();
@@ -56,7 +56,7 @@ public final class BackupRun {
             store.delete(id + Backup.CHANGES);
             store.delete(id + Backup.USERS);
         } catch (IOException | UserError e) {
-            // Without a manifest they count for nothing.
+            // Without a manifest, the leftover files are ignored.
         }
     }
 
@@ -77,7 +77,7 @@ public final class BackupRun {
         }
     }
 
-    /** Counts and sums what goes through. */
+    /** Computes the length and checksum of the bytes written. */
     private static final class Summed extends DigestOutputStream {
         private long bytes;
 
@@ -96,7 +96,7 @@ public final class BackupRun {
         }
     }
 
-    /** The changes end with a moment, or they are not whole. */
+    /** Returns the time of the final recovery point. Changes that do not end with one are incomplete. */
     private static long lastRecoveryPoint(byte[] changes) throws IOException {
         RespDecoder decoder = new RespDecoder(ANY_SIZE);
         Args command = new Args();
@@ -111,7 +111,7 @@ public final class BackupRun {
             millis = RecoveryPointMarker.millis(command);
         }
         if (millis == RecoveryPointMarker.NONE) {
-            throw new IOException("the node has closed the connection before its copy was whole");
+            throw new IOException("the node closed the connection before the copy was complete");
         }
         return millis;
     }

@@ -16,7 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Keeps backups as the directives say, on the one node of the cluster whose turn it is. Thread-safe by its lock. */
+/**
+ * Runs the backups that the directives configure, if this node is the cluster's backup writer. Thread-safe
+ * (synchronized).
+ */
 public final class BackupScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
     private static final List<String> DIRECTIVES =
@@ -36,9 +39,9 @@ public final class BackupScheduler implements AutoCloseable {
     private volatile ContinuousBackup.Stats without = ContinuousBackup.Stats.NONE;
 
     /**
-     * @param turn whether it is this node's turn
-     * @param vacancy why no node can write backups, as far as this node is responsible for knowing; else empty
-     * @param spool where changes wait while the place for backups takes none
+     * @param turn whether this node is the backup writer
+     * @param vacancy why no node can write backups, if this node is responsible for reporting that; else empty
+     * @param spool the directory that buffers changes while the destination is unavailable
      */
     public BackupScheduler(Settings settings, Origin origin, BooleanSupplier turn, Supplier<String> vacancy,
             Path spool) {
@@ -65,13 +68,13 @@ public final class BackupScheduler implements AutoCloseable {
         wanted.put(name, value);
     }
 
-    /** Begins or ends, if need be. Called each second. */
+    /** Starts or stops the backups as needed. Called every second. */
     public synchronized void reconcile() {
         Map<String, String> now = turn.getAsBoolean() && isConfigured() ? Map.copyOf(wanted) : Map.of();
         origin.standBy(standby && isConfigured() && wanted.getOrDefault("backup-log", "").equals("yes"));
         String absent = isConfigured() ? vacancy.get() : "";
         if (!absent.isEmpty() && !absent.equals(vacant)) {
-            LOG.warn("no backups are written: {}", absent);
+            LOG.warn("backups are not running: {}", absent);
         }
         vacant = absent;
         if (!now.equals(done)) {
@@ -86,7 +89,7 @@ public final class BackupScheduler implements AutoCloseable {
     private void keep(Map<String, String> plan) {
         String place = plan.getOrDefault("backup-to", "");
         String keep = plan.getOrDefault("backup-retention", "");
-        LOG.info("keeps backups in {}", place);
+        LOG.info("started writing backups to {}", place);
         try {
             while (true) {
                 try {
@@ -104,17 +107,17 @@ public final class BackupScheduler implements AutoCloseable {
                         BackgroundFailures.record("backups", e);
                     }
                     String why = ContinuousBackup.reason(e);
-                    LOG.warn("no backups are kept, and it is tried again in a minute: {}", why);
+                    LOG.warn("backups failed, will retry in a minute: {}", why);
                     report(null, new ContinuousBackup.Stats(place, List.of(), 0, false, why));
                 }
                 Thread.sleep(AGAIN);
             }
         } catch (InterruptedException e) {
-            LOG.info("keeps backups in {} no longer", place);
+            LOG.info("stopped writing backups to {}", place);
         }
     }
 
-    /** Who was told to end has nothing to say any more. */
+    /** Publishes the status. Reports from a thread that has been stopped are ignored. */
     private synchronized void report(@Nullable ContinuousBackup now, ContinuousBackup.Stats otherwise) {
         if (thread == Thread.currentThread()) {
             backup = now;
@@ -122,7 +125,7 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    /** How it goes. */
+    /** Returns the status of the backups. */
     public ContinuousBackup.Stats stats() {
         ContinuousBackup now = backup;
         String absent = vacant;
@@ -134,7 +137,7 @@ public final class BackupScheduler implements AutoCloseable {
         return !wanted.getOrDefault("backup-to", "").isEmpty();
     }
 
-    /** Has a backup begin at once. False: one is being written, or this node keeps none. */
+    /** Starts a backup immediately. Returns false if one is in progress or this node is not the writer. */
     public boolean copyNow() {
         ContinuousBackup now = backup;
         return now != null && now.copyNow();

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     node --- changes ---> spool ---> pieces of the log ---> store        each some seconds
- *          \-- copy ----------------> backup ---------------> store        each few hours, and whenever the log broke
+ *     node --- changes ---> spool ---> log segments --------> store        every few seconds
+ *          \-- copy ----------------> full backup -----------> store        every few hours, and after a gap in the log
  */
 
 /**
- * Keeps backups for as long as it runs: a new one each so often, and every change behind it. A store that is away costs
- * nobody but the spool anything. Used by one thread.
+ * Takes periodic full backups and archives every change that follows them. While the store is unavailable, changes
+ * accumulate in the spool and clients are not affected. Used by one thread.
  */
 public final class ContinuousBackup {
     private static final int AGAIN_MILLIS = 1_000;
@@ -38,46 +38,46 @@ public final class ContinuousBackup {
     private volatile Instant next = Instant.MIN;
     private volatile List<Backup> backups = List.of();
     private volatile Instant logged = Instant.EPOCH;
-    /** Each activity clears its own failure only. */
+    /** Each activity clears only its own error. */
     private volatile String logTrouble = "";
     private volatile String copyTrouble = "";
     private volatile String pruneTrouble = "";
-    /** The users that the destination has; null until they were read. */
+    /** The users last written to the destination; null until they have been read. */
     private @Nullable List<String> users;
     private String stream = "";
     private long place;
-    /** To be written as soon as there is something behind it. */
+    /** A pending joint, written as soon as a segment follows it. */
     private @Nullable LogJoint joint;
 
     /**
-     * What is to be kept.
+     * The backup policy.
      *
-     * @param every how often all is copied
-     * @param keep how long; null: for ever
-     * @param log whether each change is kept, too
-     * @param spool where changes wait that the store has not taken yet
+     * @param every the interval between full backups
+     * @param keep the retention period; null = unlimited
+     * @param log whether every change is archived too
+     * @param spool the directory that buffers changes until the store has accepted them
      */
     public record Plan(Duration every, @Nullable Duration keep, boolean log, Path spool) {}
 
     /**
-     * How it goes.
+     * The status of the backups.
      *
-     * @param place where they lie; empty: this node keeps none
-     * @param backups those that are there, the oldest first
-     * @param logMillis moment up to which changes are kept, in milliseconds since 1970; 0: never
-     * @param copying whether one is being written
-     * @param trouble why the last attempt to write something failed; empty: it did not
+     * @param place the destination; empty if this node does not write backups
+     * @param backups the existing backups, oldest first
+     * @param logMillis the last archived recovery point, in milliseconds since the epoch; 0 = none
+     * @param copying whether a backup is in progress
+     * @param trouble the error of the last write attempt; empty if it succeeded
      */
     public record Stats(String place, List<Backup> backups, long logMillis, boolean copying, String trouble) {
         public static final Stats NONE = new Stats("", List.of(), 0, false, "");
 
-        /** Moment of the newest backup, in milliseconds since 1970; 0: there is none. */
+        /** Returns the recovery point of the newest backup in milliseconds since the epoch, or 0 if there is none. */
         public long newestMillis() {
             return backups.isEmpty() ? 0 : backups.getLast().recoveryPoint().toEpochMilli();
         }
     }
 
-    /** @param out takes lines for people */
+    /** @param out receives progress messages */
     public ContinuousBackup(Origin origin, Archive archive, Plan plan, Consumer<String> out) {
         this.origin = origin;
         this.archive = archive;
@@ -86,9 +86,9 @@ public final class ContinuousBackup {
     }
 
     /**
-     * Goes on until it is interrupted.
+     * Runs until the thread is interrupted.
      *
-     * @throws IOException if the store cannot be reached at the beginning: the address may be wrong
+     * @throws IOException if the store is unreachable at the start, which suggests a wrong address
      */
     public void run() throws IOException, InterruptedException {
         backups = archive.backups();
@@ -108,7 +108,7 @@ public final class ContinuousBackup {
                 String what = reason(e);
                 logTrouble = what;
                 if (!what.equals(told)) {
-                    out.accept("broken     " + what + "; goes on by itself");
+                    out.accept("broken     " + what + "; will retry");
                 }
                 told = what;
             }
@@ -121,14 +121,14 @@ public final class ContinuousBackup {
                 : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 
-    /** What there is to say of it. */
+    /** Returns the current status. */
     public Stats stats() {
         String trouble = Stream.of(copyTrouble, logTrouble, pruneTrouble).filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
         return new Stats(archive.toString(), backups, logged.toEpochMilli(), copying.get(), trouble);
     }
 
-    /** Has the next backup begin at once. False: one is being written. */
+    /** Starts the next backup immediately. Returns false if one is in progress. */
     public boolean copyNow() {
         boolean idle = !copying.get();
         if (idle) {
@@ -141,7 +141,7 @@ public final class ContinuousBackup {
         Origin.Changes changes = changes();
         try {
             if (!changes.stream().equals(stream) || changes.from() != place) {
-                // What is behind the gap needs a copy of its own.
+                // The log after a gap needs a new full backup.
                 next = Instant.MIN;
                 joint = null;
             }
@@ -156,7 +156,7 @@ public final class ContinuousBackup {
         }
     }
 
-    /** Where this node has been; at first where another one ended, so that its backups still count. */
+    /** Resumes the stream at this node's offset or, initially, at the end of the previous writer's log. */
     private Origin.Changes changes() throws IOException {
         if (stream.isEmpty() && !backups.isEmpty()) {
             Archive.End end = archive.end(backups.getLast());
@@ -170,7 +170,7 @@ public final class ContinuousBackup {
                 stream = next.stream();
                 place = next.from();
                 joint = new LogJoint(end.stream(), end.place(), Instant.now(), stream, place);
-                out.accept("following  the log goes on where another node has ended");
+                out.accept("following  resuming the log where another node stopped");
                 return next;
             }
         }
@@ -198,7 +198,7 @@ public final class ContinuousBackup {
         } catch (IOException e) {
             spool.end(e);
         } catch (RuntimeException | Error e) {
-            spool.end(new IOException("the reader of changes failed: " + e, e));
+            spool.end(new IOException("reading the change stream failed: " + e, e));
             throw e;
         }
     }
@@ -210,11 +210,11 @@ public final class ContinuousBackup {
                 Thread.sleep(AGAIN_MILLIS);
             }
         } catch (IOException | InterruptedException e) {
-            // The reader hears of the one, and the other is the end.
+            // The reader also sees an I/O error, and an interrupt is the normal way to stop.
         }
     }
 
-    /** Returns never: the link breaks some time. */
+    /** Never returns normally: it throws when the link breaks. */
     private void write(Spool spool) throws IOException, InterruptedException {
         PieceWriter pieces = new PieceWriter(stream, place);
         byte[] bytes = new byte[BUFFER_BYTES];
@@ -251,7 +251,7 @@ public final class ContinuousBackup {
                 return;
             } catch (IOException | UserError e) {
                 if (!told) {
-                    out.accept("waiting    " + archive + " takes nothing: " + reason(e));
+                    out.accept("waiting    " + archive + " is not accepting writes: " + reason(e));
                 }
                 told = true;
                 logTrouble = reason(e);
@@ -286,17 +286,17 @@ public final class ContinuousBackup {
             prune();
         } catch (IOException | RuntimeException | Error e) {
             copyTrouble = reason(e);
-            // What fails at once, as while slots move, costs little and may be right in a moment.
+            // A quick failure, such as during a slot migration, is cheap and often transient, so it is retried sooner.
             long pause = Math.clamp(2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN,
                     AGAIN_SECONDS_MAX);
-            out.accept("failed     no backup: " + reason(e) + "; tried again in " + pause + " s");
+            out.accept("failed     no backup: " + reason(e) + "; will retry in " + pause + " s");
             next = Instant.now().plusSeconds(pause);
         } finally {
             copying.set(false);
         }
     }
 
-    /** A failure here is no reason for another backup: the next one prunes again. */
+    /** A failure here does not trigger another backup. The next one prunes again. */
     private void prune() {
         Duration keep = plan.keep();
         try {

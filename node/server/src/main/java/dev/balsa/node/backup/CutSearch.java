@@ -25,7 +25,7 @@ final class CutSearch {
     private final long untilMillis;
     private final List<String> before;
     private final List<SlotsEmptied> emptied = new ArrayList<>();
-    /** Where each key of a wanted DEL or UNLINK was deleted last. */
+    /** The position of the last deletion of each key of the DEL or UNLINK being searched for. */
     private final Map<String, Cut> deletions = new HashMap<>();
     private final NavigableMap<Long, Long> points = new TreeMap<>();
     private @Nullable Cut found;
@@ -37,7 +37,7 @@ final class CutSearch {
      */
     record Cut(long offset, long millis, int point) {}
 
-    /** @param before the first words of the command, separated by spaces; empty: no command is wanted */
+    /** @param before the first words of the command, separated by spaces; empty to search by time only */
     CutSearch(long untilMillis, String before) {
         this.untilMillis = untilMillis;
         // Args.text has one character for each byte.
@@ -51,8 +51,8 @@ final class CutSearch {
     }
 
     /**
-     * @param first the shortest log that is a consistent state
-     * @return null if the log has no such place
+     * @param first the length of the shortest log that yields a consistent state
+     * @return null if the log has no such position
      */
     @Nullable Cut run(AofReader in, long first) throws IOException {
         Args command = new Args();
@@ -107,7 +107,7 @@ final class CutSearch {
                 .min(Comparator.comparingLong(Cut::offset)).orElseThrow();
     }
 
-    /** Whether a flush begins with this group; the others follow, each once. */
+    /** Returns whether this marker starts a new flush. The other groups follow, once each. */
     private boolean isFirst(SlotsEmptied group) {
         boolean first = emptied.isEmpty() || emptied.getFirst().database() != group.database()
                 || emptied.contains(group);

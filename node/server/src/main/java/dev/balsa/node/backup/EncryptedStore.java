@@ -24,12 +24,12 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /*
- *     "BALSASEALED1"  salt                     the file's own key: HMAC(key, salt, name)
- *     length  piece                            AES-GCM, its number is the nonce
- *     length  piece                            the last one says that it is: a file that was cut off is noticed
+ *     "BALSASEALED1"  salt                     per-file key: HMAC(key, salt, name)
+ *     length  chunk                            AES-GCM, with the chunk number as the nonce
+ *     length  chunk                            the last chunk is flagged, so truncation is detected
  */
 
-/** Another store, whose files only those can read, or change unnoticed, who have the key. Thread-safe. */
+/** Wraps a store with authenticated encryption. Unencrypted files are read as they are. Thread-safe. */
 final class EncryptedStore implements Store {
     private static final byte[] MAGIC = "BALSASEALED1".getBytes(StandardCharsets.US_ASCII);
     private static final int SALT_BYTES = 32;
@@ -46,16 +46,16 @@ final class EncryptedStore implements Store {
         this.key = key;
     }
 
-    /** @param file whose content is the key, whatever it is */
+    /** @param file the key file, whose whole content is the key, in any format */
     static EncryptedStore of(Store store, Path file) {
         try {
             byte[] content = Files.readAllBytes(file);
             if (content.length < KEY_BYTES_LEAST) {
-                throw new UserError(file + " is too short for a key: 'openssl rand -hex 32' makes one");
+                throw new UserError(file + " is too short for a key: generate one with 'openssl rand -hex 32'");
             }
             return new EncryptedStore(store, BackupRun.sha256().digest(content));
         } catch (IOException e) {
-            throw new UserError("the key cannot be read: " + IoErrors.reason(e));
+            throw new UserError("cannot read the key file: " + IoErrors.reason(e));
         }
     }
 
@@ -100,7 +100,7 @@ final class EncryptedStore implements Store {
         InputStream in = store.open(name);
         byte[] beginning = in.readNBytes(MAGIC.length);
         if (!isEncrypted(beginning)) {
-            // From before there was a key.
+            // The file was written before a key was configured.
             return new SequenceInputStream(new ByteArrayInputStream(beginning), in);
         }
         try {
@@ -130,7 +130,7 @@ final class EncryptedStore implements Store {
         return store.toString();
     }
 
-    /** Seals what is written, piece by piece. */
+    /** Encrypts the output in chunks. */
     private static final class Encryptor extends OutputStream {
         private final DataOutputStream out;
         private final SecretKeySpec own;
@@ -178,7 +178,7 @@ final class EncryptedStore implements Store {
         }
     }
 
-    /** Opens what was sealed. */
+    /** Decrypts and authenticates the chunks. */
     private static final class Decryptor extends InputStream {
         private final DataInputStream in;
         private final SecretKeySpec own;
@@ -224,7 +224,7 @@ final class EncryptedStore implements Store {
                 sealed = new byte[length];
                 in.readFully(sealed);
             } catch (EOFException e) {
-                throw new IOException(name + " is damaged: it is not whole", e);
+                throw new IOException(name + " is damaged: it is truncated", e);
             }
             try {
                 piece = open(sealed, false);
@@ -240,7 +240,7 @@ final class EncryptedStore implements Store {
             try {
                 return open(sealed, true);
             } catch (GeneralSecurityException e) {
-                throw new UserError(name + " was sealed with another key, or changed since");
+                throw new UserError(name + " was encrypted with another key, or has been modified");
             }
         }
 

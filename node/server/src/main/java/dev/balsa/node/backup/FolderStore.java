@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** A folder, maybe of another machine. Immutable. */
+/** A store in a directory, which may be a network mount. Immutable. */
 final class FolderStore implements Store {
     private static final String DRAFT = ".part";
     /** {@code log/STREAM/FILE} is the deepest name. */
@@ -84,7 +84,7 @@ final class FolderStore implements Store {
                         collect(entry, name + "/", beginning, depth + 1, found);
                     }
                 } catch (NoSuchFileException deletedMeanwhile) {
-                    // A draft was renamed, or an old file was pruned.
+                    // A temporary file was renamed, or an old file was pruned.
                 } catch (FileSystemException unreadable) {
                     if (name.equals("log") || Store.isOwn(name) || Store.isOwn(name + "/")) {
                         throw unreadable;

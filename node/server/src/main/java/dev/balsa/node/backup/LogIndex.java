@@ -57,7 +57,7 @@ public final class LogIndex {
         return end.equals(Instant.MIN) ? backup.recoveryPoint() : end;
     }
 
-    /** Returns a segment that lies behind a gap at the end of a backup's log, or null if there is none. */
+    /** Returns a segment that follows a gap at the end of a backup's log, or null if there is none. */
     @Nullable LogPiece behindGap(Backup backup) {
         List<Part> log = after(backup);
         String stream = log.isEmpty() ? backup.stream() : log.getLast().piece().stream();

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says where the log of one node goes on in that of another, which took over. It lies beside the pieces of the first
- * one and is empty. Immutable.
+ * Links the log of one node to that of the node that took over from it. It is stored as an empty file next to the
+ * segments of the first stream. Immutable.
  *
- * @param place in the first stream, from where on the next one counts
- * @param since when it was written
- * @param from place in the next stream
+ * @param place the offset in the first stream at which the next stream takes over
+ * @param since the time at which the joint was written
+ * @param from the corresponding offset in the next stream
  */
 record LogJoint(String stream, long place, Instant since, String next, long from) {
     private static final Pattern NAME =
@@ -23,7 +23,7 @@ record LogJoint(String stream, long place, Instant since, String next, long from
                 + String.format(Locale.ROOT, "%018d-%d-%s-%018d.next", place, since.toEpochMilli(), next, from);
     }
 
-    /** Null if it is none. */
+    /** Parses a file name. Returns null if it does not name a joint. */
     static @Nullable LogJoint of(String name) {
         Matcher parts = NAME.matcher(name);
         return !parts.matches() ? null : new LogJoint(parts.group(1), Long.parseLong(parts.group(2)),

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a stream of changes; its name says all of it, so who writes it twice harms nothing. It ends at a moment.
- * Immutable.
+ * A segment of a change stream, ending at a recovery point. Its name identifies its content, so writing it twice is
+ * idempotent. Immutable.
  */
 record LogPiece(String stream, long from, long to, Instant recoveryPoint) {
     static final String FOLDER = "log/";
@@ -23,7 +23,7 @@ record LogPiece(String stream, long from, long to, Instant recoveryPoint) {
                 + String.format(Locale.ROOT, "%018d-%018d-%d.aof", from, to, recoveryPoint.toEpochMilli());
     }
 
-    /** Null if it is none. */
+    /** Parses a file name. Returns null if it does not name a segment. */
     static @Nullable LogPiece of(String name) {
         Matcher parts = NAME.matcher(name);
         return !parts.matches() ? null : new LogPiece(parts.group(1), Long.parseLong(parts.group(2)),

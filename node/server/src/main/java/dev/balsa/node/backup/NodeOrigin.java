@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node that is reached by its port for clients. It is followed as a Redis would follow it. Immutable. */
+/** A node that is reached through its client port, with the protocol of a Redis replica. Immutable. */
 public record NodeOrigin(SourceAddress address, ConnectOptions access) implements Origin {
     private static final String THE_SOURCE = "the source";
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -29,7 +29,7 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
         }
     }
 
-    /** Who speaks to a node has not said which. */
+    /** Adds the node's address to an error message, in place of "the source". */
     private String named(Exception e) {
         String what = e instanceof IOException io ? IoErrors.reason(io) : String.valueOf(e.getMessage());
         return what.startsWith(THE_SOURCE) ? address + what.substring(THE_SOURCE.length())
@@ -44,7 +44,8 @@ public record NodeOrigin(SourceAddress address, ConnectOptions access) implement
         } catch (UserError e) {
             link.close();
             throw String.valueOf(e.getMessage()).contains("Unrecognized")
-                    ? new UserError(address + " is no Balsa, or an older one, of which no backup can be taken") : e;
+                    ? new UserError(address + " is not a Balsa node, or runs an older release that does not support"
+                            + " backups") : e;
         } catch (IOException e) {
             link.close();
             throw e;

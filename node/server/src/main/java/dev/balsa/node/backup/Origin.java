@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node, of whose cluster everything is to be kept. Thread-safe. */
+/** A node from which the backups of its whole cluster are read. Thread-safe. */
 public interface Origin {
-    /** Asks for a copy of everything. */
+    /** Requests a full copy. */
     Copy copy() throws IOException;
 
-    /** Asks for each change behind a place in a stream; or from now on, if the stream is empty or not there. */
+    /** Streams the changes after an offset, or from the current position if the stream ID is empty or unknown. */
     Changes changes(String stream, long from) throws IOException;
 
     /**
-     * Each change behind the last entries of the groups, as another node has told of them; null: some of these changes
-     * are not here.
+     * Streams the changes after the given log index of each group, as recorded by another node. Returns null if some of
+     * these changes are not available here.
      */
     default @Nullable Changes after(Map<Integer, Long> last) throws IOException {
         return null;
@@ -27,34 +27,34 @@ public interface Origin {
     /** Returns the users as the lines of an ACL file, or null if the account may not read them. */
     @Nullable List<String> users() throws IOException;
 
-    /** Whether changes are to be remembered for {@link #after}. Called each second. */
+    /** Sets whether changes are retained for {@link #after}. Called every second. */
     default void standBy(boolean wanted) {}
 
-    /** A copy on its way. Used by one thread. */
+    /** A full copy in progress. Used by one thread. */
     interface Copy extends Closeable {
-        /** The stream that tells what comes after it. */
+        /** Returns the ID of the stream that continues the copy. */
         String stream();
 
-        /** The place in the stream where {@link #changes} begin. */
+        /** Returns the stream offset at which {@link #changes} start. */
         long from();
 
-        /** Writes all groups as one file that Redis loads; comes first. */
+        /** Writes all groups as one RDB file. Must be called first. */
         void data(OutputStream into, LongConsumer progress) throws IOException;
 
-        /** What all groups did up to the next moment. */
+        /** Returns the changes of all groups up to the next recovery point. */
         byte[] changes() throws IOException;
     }
 
-    /** Changes as they come. */
+    /** A live stream of changes. */
     interface Changes extends Closeable {
         String stream();
 
         long from();
 
-        /** Waits for more; returns how many bytes came. */
+        /** Blocks until more data arrives, and returns the number of bytes read. */
         int read(byte[] into) throws IOException;
 
-        /** Says how much of the stream has come: about each second, by any thread. */
+        /** Acknowledges the received offset. Called about once a second, from any thread. */
         void acknowledge(long place) throws IOException;
     }
 }

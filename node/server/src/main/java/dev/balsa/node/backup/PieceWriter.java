@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** Cuts a stream of changes into pieces that end at moments. Used by one thread. */
+/** Splits a change stream into segments that end at recovery points. Used by one thread. */
 final class PieceWriter {
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final int LARGE_BYTES = 8 << 20;
-    /** The JDK copies each write off the heap; for a longer one that is fresh memory every time. */
+    /** The JDK copies each write to native memory, and allocates a new buffer for every large one. */
     private static final int WRITE_BYTES = 64 << 10;
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -22,13 +22,13 @@ final class PieceWriter {
     private byte[] bytes = new byte[1 << 16];
     private int filled;
     private int decoded;
-    /** Where the last moment among these bytes ends. */
+    /** The end of the last recovery point marker in the buffer. */
     private int end;
     private long from;
     private Instant recoveryPoint = Instant.EPOCH;
     private long sinceNanos = System.nanoTime();
 
-    /** @param from place of the stream where it begins */
+    /** @param from the stream offset at which to start */
     PieceWriter(String stream, long from) {
         this.stream = stream;
         this.from = from;
@@ -43,7 +43,7 @@ final class PieceWriter {
         while (decoded < filled) {
             int length = decoder.decode(bytes, decoded, filled, command);
             if (length < 0) {
-                throw new IOException("the node sends what is no command: " + decoder.error());
+                throw new IOException("protocol error in the node's change stream: " + decoder.error());
             }
             if (length == 0) {
                 return;
@@ -61,12 +61,12 @@ final class PieceWriter {
         return end > 0 && (end > LARGE_BYTES || System.nanoTime() - sinceNanos > OLD_NANOS);
     }
 
-    /** The last one that has come. */
+    /** Returns the last recovery point received. */
     Instant recoveryPoint() {
         return recoveryPoint;
     }
 
-    /** Writes what there is up to the last moment; returns the place from which on nothing was written. */
+    /** Writes the buffered data up to the last recovery point, and returns the offset of the first unwritten byte. */
     long put(Store store) throws IOException {
         if (end > 0) {
             LogPiece piece = new LogPiece(stream, from, from + end, recoveryPoint);

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What stands in a stream of changes where it is the state of a moment, with the time and the last entry of each
- * group: {@code PING balsa:1766239400123:0=18234,1=99120}.
+ * The marker for a consistent cut in a change stream. It holds the time and the last log index of each group:
+ * {@code PING balsa:1766239400123:0=18234,1=99120}.
  */
 final class RecoveryPointMarker {
     static final long NONE = -1;
@@ -17,7 +17,7 @@ final class RecoveryPointMarker {
 
     private RecoveryPointMarker() {}
 
-    /** Milliseconds since 1970, or {@link #NONE}: the command is no mark. */
+    /** Returns the time in milliseconds since the epoch, or {@link #NONE} if the command is not a marker. */
     static long millis(Args command) {
         if (command.count() != 2 || !command.is(0, "PING")) {
             return NONE;
@@ -26,7 +26,7 @@ final class RecoveryPointMarker {
         return parts.matches() ? Long.parseLong(parts.group(1)) : NONE;
     }
 
-    /** The last entry of each group, by what ends with a mark; empty: it does not say. */
+    /** Returns the last index of each group from the marker that ends the text; empty if it lists none. */
     static Map<Integer, Long> last(String changes) {
         String[] lines = changes.split("\r\n", -1);
         Matcher parts = TEXT.matcher(lines.length < 2 ? "" : lines[lines.length - 2]);

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the state of a moment into a directory, as files that a Redis loads. Single use. */
+/** Writes the state at a recovery point into a directory, as files that Redis can load. Single use. */
 public final class Restoration {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -40,11 +40,11 @@ public final class Restoration {
     }
 
     /**
-     * Which moment.
+     * Selects the recovery point.
      *
-     * @param id of a backup, whose moment it is; empty: another one
-     * @param until the last moment not later; {@link Instant#MAX}: the newest
-     * @param before the moment before the last command up to then that begins with these words; empty: any
+     * @param id the backup to restore; empty to select by the other parameters
+     * @param until selects the last recovery point at or before this time; {@link Instant#MAX} for the newest
+     * @param before if not empty, stops before the last command up to that time that starts with these words
      */
     public record RestoreTarget(String id, Instant until, String before) {}
 
@@ -52,7 +52,7 @@ public final class Restoration {
      * @param moment the recovery point that was found
      * @param users the lines of an ACL file; null if the backup has no users
      * @param times null unless the log needs them to be replayed
-     * @param problems what is missing in the destination
+     * @param problems descriptions of data that is missing from the destination
      */
     public record Result(
             Instant moment, @Nullable List<String> users, @Nullable EntryTimes times, List<String> problems) {}
@@ -69,12 +69,13 @@ public final class Restoration {
     private Result until(Instant until) throws IOException {
         List<Backup> all = catalog.backups();
         Backup base = all.stream().filter(backup -> !backup.recoveryPoint().isAfter(until)).reduce((_, last) -> last)
-                .orElseThrow(() -> new UserError("nothing is kept of " + until + ": the oldest moment in " + archive
+                .orElseThrow(() -> new UserError(
+                        "there is no recovery point for " + until + ": the oldest one in " + archive
                         + " is " + all.getFirst().recoveryPoint()));
         Instant end = catalog.log().end(base);
         if (until.isAfter(end) && !until.equals(Instant.MAX)) {
             int index = all.indexOf(base);
-            throw new UserError("nothing is kept of " + until + ": say --at " + end
+            throw new UserError("there is no recovery point for " + until + ": use --at " + end
                     + (index + 1 < all.size() ? " or " + all.get(index + 1).recoveryPoint() : ""));
         }
         LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
@@ -100,11 +101,11 @@ public final class Restoration {
                 return found;
             }
         }
-        throw new UserError("there is no '" + wish.before() + "' in the log that " + archive
-                + " keeps: 'balsa backup log' searches it");
+        throw new UserError(
+                "there is no '" + wish.before() + "' in the log in " + archive + ": search it with 'balsa backup log'");
     }
 
-    /** Fetches a backup and its log up to the wanted place; returns null if the log has no such place. */
+    /** Fetches a backup and its log up to the target. Returns null if the log does not contain the target. */
     private @Nullable Result cut(Backup base, List<LogIndex.Part> log, Instant until, String before)
             throws IOException {
         Path changes = fetch(base, Backup.CHANGES, base.changes());
@@ -173,7 +174,7 @@ public final class Restoration {
         for (long left = bytes; left > 0; ) {
             int count = from.read(buffer, 0, (int) Math.min(buffer.length, left));
             if (count < 0) {
-                throw new EOFException("a piece of the log is shorter than its name says");
+                throw new EOFException("a log segment is shorter than the range in its name");
             }
             into.write(buffer, 0, count);
             left -= count;
@@ -187,7 +188,7 @@ public final class Restoration {
             String sum = HexFormat.of().formatHex(from.getMessageDigest().digest());
             if (bytes != part.bytes() || !sum.equals(part.sum())) {
                 throw new IOException("the backup " + backup.id() + " is damaged: " + name.substring(1)
-                        + " is not what was written. Take another one");
+                        + " does not match its length or checksum. Use another backup");
             }
         }
         return directory.resolve(name.substring(1));

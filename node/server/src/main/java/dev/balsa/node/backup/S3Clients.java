@@ -27,7 +27,7 @@ import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** Configures the AWS SDK from the variables that AWS tools have in common. Functions. */
+/** Configures the AWS SDK from the variables that AWS tools have in common. Stateless. */
 final class S3Clients {
     /** A connection that delivers no byte for this long is closed, and the request is retried. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);

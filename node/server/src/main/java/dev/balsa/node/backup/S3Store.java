@@ -31,7 +31,7 @@ final class S3Store implements Store {
     static S3Store of(String place, Map<String, String> environment) {
         Matcher parts = PLACE.matcher(place);
         if (!parts.matches()) {
-            throw new UserError("'" + place + "' is no place in a bucket: use s3://bucket/name");
+            throw new UserError("'" + place + "' is not a valid S3 destination: use s3://bucket/name");
         }
         String prefix = parts.group(2).replaceFirst("/+$", "");
         return new S3Store(new S3Bucket(S3Clients.of(environment, S3Clients.IDLE_TIMEOUT), parts.group(1)),
@@ -65,7 +65,7 @@ final class S3Store implements Store {
         try {
             var _ = bucket.call(name, s3 -> s3.deleteObject(object -> object.bucket(bucket.name()).key(prefix + name)));
         } catch (NoSuchFileException e) {
-            // The object is gone already.
+            // The object is already gone.
         }
     }
 

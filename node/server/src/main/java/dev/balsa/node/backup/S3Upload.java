@@ -11,8 +11,8 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
- * An object on its way into a bucket: in one request if it is small, else in parts. It is there from {@link #finish}
- * on, and never if it is closed before. Used by one thread.
+ * Uploads an object, in one request if it is small and as a multipart upload otherwise. The object exists only after
+ * {@link #finish}; closing the stream earlier aborts the upload. Used by one thread.
  */
 final class S3Upload extends OutputStream {
     static final int PART_BYTES = 16 << 20;
@@ -80,7 +80,7 @@ final class S3Upload extends OutputStream {
         }
     }
 
-    /** The object is there when this returns. */
+    /** Completes the upload. The object exists when this method returns. */
     void finish() throws IOException {
         if (upload.isEmpty()) {
             var _ = bucket.call(key, s3 -> s3.putObject(object -> object.bucket(bucket.name()).key(key), body()));
@@ -120,7 +120,7 @@ final class S3Upload extends OutputStream {
             var _ = bucket.call(key,
                     s3 -> s3.abortMultipartUpload(end -> end.bucket(bucket.name()).key(key).uploadId(upload)));
         } catch (NoSuchFileException e) {
-            // It is gone already.
+            // The upload is already gone.
         }
     }
 

@@ -5,7 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a store by what people call it. Functions. */
+/** Creates the store for a destination. Stateless. */
 public final class Stores {
     private Stores() {}
 
@@ -17,8 +17,8 @@ public final class Stores {
     }
 
     /**
-     * @param place a folder, or {@code s3://bucket/name}
-     * @param keyFile what its files are sealed with; empty: they are not
+     * @param place a directory, or {@code s3://bucket/name}
+     * @param keyFile the file with the encryption key; empty for no encryption
      */
     public static Store at(String place, String keyFile) {
         String problem = problem(place);
@@ -30,7 +30,7 @@ public final class Stores {
                     : new FolderStore(Path.of(place));
             return keyFile.isEmpty() ? store : EncryptedStore.of(store, Path.of(keyFile));
         } catch (InvalidPathException e) {
-            throw new UserError("'" + place + "' cannot be a folder's name: " + e.getReason());
+            throw new UserError("'" + place + "' is not a valid directory name: " + e.getReason());
         }
     }
 }

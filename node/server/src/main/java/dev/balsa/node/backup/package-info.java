@@ -1,4 +1,4 @@
-/** Copies of everything at one moment, and each change behind them, in a folder or a bucket; and the way back. */
+/** Full backups and the continuous change log, in a directory or an S3 bucket, and point-in-time restore. */
 @NullMarked
 package dev.balsa.node.backup;
 

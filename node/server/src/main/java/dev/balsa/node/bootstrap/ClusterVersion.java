@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What a node may write, by the file {@code level} in its directory. One that the first version has left stays at level
- * 1 until somebody raises it, so that an upgrade can be undone. A group goes by the lowest level of its members.
- * Thread-safe.
+ * The cluster version of a node, which limits the formats that it may write. It is stored in the file {@code level}. A
+ * directory from the first release stays at version 1 until an operator finalizes the upgrade, so that the upgrade can
+ * be rolled back. A group uses the lowest version among its members. Thread-safe.
  */
 public final class ClusterVersion {
-    /** Nothing is written that the first version cannot read. */
+    /** Only formats that the first release can read are written. */
     public static final int FIRST = 1;
     /** Nodes, groups and slots may change. */
     public static final int RESHARDING = 2;
@@ -21,7 +21,7 @@ public final class ClusterVersion {
     /** The commands, options and formats of Redis 8.8 and Valkey 9.1 are available. */
     public static final int REDIS_8 = 3;
 
-    /** Everything that this version can. */
+    /** The highest cluster version that this release supports. */
     public static final int NEWEST = REDIS_8;
 
     private final NumberFile file;
@@ -33,19 +33,21 @@ public final class ClusterVersion {
     }
 
     /**
-     * Comes before anything of groups is written to the directory.
+     * Reads or initializes the version. Must be called before any group writes to the directory.
      *
-     * @throws ConfigFile.ConfigException if its level is one of a later version
+     * @throws ConfigFile.ConfigException if the directory is at the cluster version of a later release
      */
     public static ClusterVersion of(Path directory) throws IOException {
-        NumberFile file = new NumberFile(directory.resolve("level"), "What Balsa may write here: balsa cluster level.");
+        NumberFile file = new NumberFile(directory.resolve("level"),
+                "The cluster version of this directory. Raise it with: balsa cluster finalize-upgrade");
         int level = file.read();
         if (level > NEWEST) {
-            throw new ConfigFile.ConfigException(directory + " is at level " + level + ", and this version reads level "
-                    + NEWEST + " at most: start the version that has raised it");
+            throw new ConfigFile.ConfigException(directory + " is at cluster version " + level
+                    + ", but this release supports at most " + NEWEST + ": start the release that finalized the"
+                    + " upgrade");
         }
         if (level == 0) {
-            // Every later version has written its map.
+            // Every later release writes a map file.
             boolean old = !Directories.groups(directory).isEmpty() && !Files.exists(directory.resolve(MapFile.NAME));
             level = old ? FIRST : NEWEST;
             file.write(level);
@@ -53,7 +55,7 @@ public final class ClusterVersion {
         return new ClusterVersion(file, level);
     }
 
-    /** Returns the cause and the remedy of a refusal at a level below the newest. */
+    /** Returns the cause and the remedy of a refusal at a cluster version below the newest. */
     public static String unfinalizedReason(int level) {
         return "the upgrade is not finalized (cluster version " + level + "); run 'balsa cluster finalize-upgrade'";
     }
@@ -62,16 +64,17 @@ public final class ClusterVersion {
         return level;
     }
 
-    /** Whether it is below what this version can. */
+    /** Returns whether the cluster version is below the highest that this release supports. */
     public boolean isUnfinalized() {
         return level < NEWEST;
     }
 
-    /** @throws IllegalArgumentException unless the level is the present one, or a higher one that there is */
+    /** @throws IllegalArgumentException if the version is lower than the current one, or unknown */
     public synchronized void raise(long to) throws IOException {
         if (to < level || to > NEWEST) {
-            throw new IllegalArgumentException(to < level ? "this node is at level " + level + ", and levels only rise"
-                    : "this version knows no level above " + NEWEST);
+            throw new IllegalArgumentException(to < level
+                    ? "this node is at cluster version " + level + ", which cannot be lowered"
+                    : "this release supports no cluster version above " + NEWEST);
         }
         file.write((int) to);
         level = (int) to;

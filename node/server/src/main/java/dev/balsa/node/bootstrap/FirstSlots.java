@@ -7,18 +7,19 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The slots that groups had before any had moved. A log does not say which they were, and a replica that applies it
- * from its beginning must know: a script fails at a key of another group, and must fail or not as it did then.
+ * The slots that the groups had before the first migration. The log does not record them, but a replica that replays it
+ * from the start needs them: a script fails on a key of another group, and must have the same result as it had
+ * originally.
  *
- * @param groups how many the cluster was bootstrapped with; 0: not known
+ * @param groups the number of groups at bootstrap; 0 if unknown
  */
 public record FirstSlots(int groups) {
     private static NumberFile file(Path directory) {
         return new NumberFile(directory.resolve("first-groups"),
-                "How many groups the cluster was founded with. Balsa needs it: leave it as it is.");
+                "The number of groups with which the cluster was bootstrapped. Do not edit or remove this file.");
     }
 
-    /** Those of a node that starts with this map. */
+    /** Returns the initial slots for a node that starts with this map, and saves them if they are new. */
     public static FirstSlots of(Path directory, ClusterMap map) throws IOException {
         FirstSlots kept = new FirstSlots(file(directory).read());
         FirstSlots now = map.epoch() > 1 ? kept : new FirstSlots(map.groups().size());
@@ -28,12 +29,12 @@ public record FirstSlots(int groups) {
         return now;
     }
 
-    /** Writes it down for every later start. */
+    /** Saves the value for later starts. */
     public void keep(Path directory) throws IOException {
         file(directory).write(groups);
     }
 
-    /** The group with the slots that it began with. */
+    /** Returns the group with its initial slots. */
     public ClusterMap.Group of(ClusterMap.Group row) {
         return groups == 0 ? row : new ClusterMap.Group(row.id(),
                 row.id() < groups ? List.of(StaticMap.range(row.id(), groups)) : List.of(), row.members());

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a configuration from hiding keys: a group looks for a key only in its own slots, so a directory must be started
- * with the groups that it was bootstrapped with. They stand in its {@link MapFile}. A directory of an older version has
- * none; there the slots in which each group has keys tell. Used by the main thread.
+ * Prevents a configuration from hiding keys. A group looks for a key only in its own slots, so a directory must be
+ * started with the groups that it was bootstrapped with, which its {@link MapFile} records. A directory from an older
+ * release has no such file; its layout is inferred from the slots in which each group has keys. Used by the main
+ * thread.
  */
 public final class InitialMap {
     private static final Logger LOG = LoggerFactory.getLogger(InitialMap.class);
@@ -34,10 +35,14 @@ public final class InitialMap {
     private final Set<Integer> missing = new TreeSet<>();
     private boolean toWrite;
 
-    /** Looks into the directory of a group that is not running. */
+    /** Inspects the directory of a group that is not running. */
     @FunctionalInterface
     public interface SlotsSeen {
-        /** The slots in which it has keys, or had some. @throws IOException if that cannot be found out */
+        /**
+         * Returns the slots in which the group has or had keys.
+         *
+         * @throws IOException if they cannot be determined
+         */
         BitSet in(Path group) throws IOException;
     }
 
@@ -48,10 +53,10 @@ public final class InitialMap {
     }
 
     /**
-     * Comes before the groups are opened.
+     * Checks the directory. Must be called before the groups are opened.
      *
-     * @param desired what the configuration says
-     * @throws ConfigFile.ConfigException if keys in {@code directory} would not be found with it
+     * @param desired the map that follows from the configuration
+     * @throws ConfigFile.ConfigException if keys in {@code directory} would not be found with that map
      */
     public static InitialMap check(Path directory, ClusterMap desired, SlotsSeen seen) throws IOException {
         InitialMap founded = new InitialMap(directory, desired, seen);
@@ -64,14 +69,14 @@ public final class InitialMap {
     }
 
     /**
-     * Whether the group was bootstrapped and its directory here is gone. Then the other members have its data, and this
-     * one must not found it anew with them.
+     * Returns whether the group was bootstrapped but its local directory is missing. The other members then have its
+     * data, and this node must not bootstrap the group again.
      */
     public boolean isLost(int group) {
         return missing.contains(group);
     }
 
-    /** Writes the map down if it is not there yet. Comes when every group is led, and so bootstrapped. */
+    /** Saves the map if it has not been saved yet. Called when every group has a leader, and so is bootstrapped. */
     public void keep() throws IOException {
         if (toWrite) {
             MapFile.write(directory, new MapFile.Content(desired.epoch(), List.of(), desired.groups()));
@@ -84,9 +89,9 @@ public final class InitialMap {
         String now = slots(desired.groups());
         if (!before.equals(now)) {
             throw differs(founded.size(), founded.size() == desired.groups().size()
-                    ? "slots " + before + ", and this version gives them " + now : null);
+                    ? "slots " + before + ", but this release assigns " + now : null);
         }
-        // One that not all nodes have need not be here.
+        // A group that is not on all nodes may legitimately be absent.
         desired.groups().stream().filter(group -> group.members().size() == desired.nodes().size())
                 .map(ClusterMap.Group::id).filter(id -> !Files.exists(group(id))).forEach(missing::add);
         refuseMissing();
@@ -97,10 +102,11 @@ public final class InitialMap {
     }
 
     private ConfigFile.ConfigException differs(int groups, @Nullable String otherwise) {
-        return new ConfigFile.ConfigException(directory + " was founded with " + (otherwise != null ? otherwise
-                : count(groups) + ", and the configuration says groups " + desired.groups().size())
-                + ": keys in it would not be found. Start it with 'groups " + groups + "'. To have another number, "
-                + "start it so, BGSAVE, and import " + directory + "/dump.rdb into a new cluster: balsa import --help");
+        return new ConfigFile.ConfigException(directory + " was bootstrapped with " + (otherwise != null ? otherwise
+                : count(groups) + ", but the configuration has groups " + desired.groups().size())
+                + ": some of its keys would not be found. Start it with 'groups " + groups
+                + "'. To change the number, start it that way, run BGSAVE, and import " + directory
+                + "/dump.rdb into a new cluster: balsa import --help");
     }
 
     private static String count(int groups) {
@@ -113,10 +119,10 @@ public final class InitialMap {
         }
         String names = missing.stream().map(id -> group(id).toString()).collect(Collectors.joining(" and "));
         if (desired.nodes().size() == 1) {
-            throw new ConfigFile.ConfigException(names + " is missing, and with it the keys of a group: put it back. "
-                    + "If they are lost for good, make it as an empty directory, and the group starts without keys");
+            throw new ConfigFile.ConfigException(names + " is missing, and with it the keys of a group: restore it. If"
+                    + " the data is permanently lost, create an empty directory there to start the group without keys");
         }
-        LOG.warn("{} is missing: the group's other members are asked for its data", names);
+        LOG.warn("{} is missing: recovering its data from the group's other members", names);
     }
 
     // -- directories without a map -----------------------------------------------------------------------------
@@ -165,17 +171,17 @@ public final class InitialMap {
         }
     }
 
-    /** Null: not known. */
+    /** Returns the slots that a group uses, or null if they cannot be determined. */
     private @Nullable BitSet slotsIn(int group) {
         try {
             return seen.in(group(group));
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not tell its slots", group(group), e);
+            LOG.debug("cannot determine the slots of {}", group(group), e);
             return null;
         }
     }
 
-    /** Whether so many groups can have written what is there. Of what cannot be read we believe it. */
+    /** Returns whether the data is consistent with this number of groups. An unreadable group is assumed to fit. */
     private static boolean fits(Map<Integer, @Nullable BitSet> used, int groups) {
         for (var group : used.entrySet()) {
             BitSet slots = group.getValue();

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  *     group 0 slots 0-5460 members ID,ID,ID
  *     group 1 slots 5461-10922 members ID,ID,ID
  *
- * Since the first change of the cluster's nodes, which the configuration does not know:
+ * After the first membership change, which the configuration does not reflect:
  *
  *     version 2
  *     epoch 4
@@ -31,11 +31,11 @@ final class MapFile {
     private static final String VERSION = "version 1";
     private static final String WITH_NODES = "version 2";
     private static final String NOTE =
-            "# Which group has which slots in this directory. Balsa needs it: leave it as it is.";
+            "# The groups of this directory and their slots. Do not edit or remove this file.";
 
     private MapFile() {}
 
-    /** @param nodes none: those of the configuration */
+    /** @param nodes empty if the nodes are those of the configuration */
     record Content(long epoch, List<ClusterMap.Node> nodes, List<ClusterMap.Group> groups) {}
 
     static void write(Path directory, Content map) throws IOException {
@@ -52,7 +52,7 @@ final class MapFile {
         WholeFile.write(directory.resolve(NAME), lines);
     }
 
-    /** @throws ConfigFile.ConfigException if it holds something else */
+    /** @throws ConfigFile.ConfigException if the file is malformed */
     static Content read(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
@@ -89,7 +89,7 @@ final class MapFile {
             throw new IllegalArgumentException("no group");
         }
         List<SlotRange> slots = new ArrayList<>();
-        // A group may have given all of its slots away.
+        // A group may have no slots left.
         for (String range : words[3].isEmpty() ? new String[0] : words[3].split(",", -1)) {
             String[] ends = range.split("-", -1);
             slots.add(new SlotRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1])));
@@ -98,8 +98,8 @@ final class MapFile {
     }
 
     private static ConfigFile.ConfigException damaged(Path file, String line) {
-        return new ConfigFile.ConfigException(file + " does not say which group has which slots ('" + line
-                + "'): put it back as it was, or remove it, and it is made anew from the groups' directories");
+        return new ConfigFile.ConfigException(file + " is not a valid cluster map ('" + line
+                + "'): restore it, or remove it to have it rebuilt from the groups' directories");
     }
 
     static String text(List<SlotRange> slots) {

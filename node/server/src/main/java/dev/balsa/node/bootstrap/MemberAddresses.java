@@ -7,7 +7,7 @@ import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** Recognizes connections from the machines of a cluster that has no {@code cluster-secret}. Functions. */
+/** Recognizes connections from the machines of a cluster that has no {@code cluster-secret}. Stateless. */
 public final class MemberAddresses {
     private MemberAddresses() {}
 

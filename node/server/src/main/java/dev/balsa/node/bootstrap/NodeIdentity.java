@@ -11,21 +11,19 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * The id of a node that was given none: made once, then kept in the file {@code node-id} of its directory. Stateless.
- */
+/** A node's ID. Unless it is configured, it is generated once. It is stored in the file {@code node-id}. Stateless. */
 public final class NodeIdentity {
-    /** Its name in the node's directory. */
+    /** The name of the file in the data directory. */
     public static final String FILE = "node-id";
 
     private NodeIdentity() {}
 
     /**
-     * The id in {@code directory}, made if there is none.
+     * Returns the ID stored in {@code directory}, creating it if there is none.
      *
-     * @param configured an id from the configuration, or empty
+     * @param configured an ID from the configuration, or empty
      * @throws IOException if the file cannot be read or written
-     * @throws ConfigFile.ConfigException if it holds something else, or another id than the configured one
+     * @throws ConfigFile.ConfigException if the file is malformed, or its ID differs from the configured one
      */
     public static String loadOrCreate(Path directory, String configured) throws IOException {
         Path file = directory.resolve(FILE);
@@ -35,8 +33,9 @@ public final class NodeIdentity {
                 throw new ConfigFile.ConfigException(file + " does not hold a node id of 40 hex digits");
             }
             if (!configured.isEmpty() && !configured.equals(kept)) {
-                throw new ConfigFile.ConfigException(directory + " belongs to node " + kept + ", and this is node " + configured
-                        + ": give this node the directory it had, or an empty one");
+                throw new ConfigFile.ConfigException(directory + " belongs to node " + kept + ", but this is node "
+                        + configured
+                        + ": use this node's own directory, or an empty one");
             }
             return kept;
         }
@@ -46,7 +45,7 @@ public final class NodeIdentity {
         return id;
     }
 
-    /** 40 hex digits of chance. */
+    /** Returns 40 random hex digits. */
     public static String random() {
         byte[] bytes = new byte[20];
         new SecureRandom().nextBytes(bytes);

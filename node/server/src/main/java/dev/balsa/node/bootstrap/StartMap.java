@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster map that a node starts with: that of its configuration, until nodes have come or gone for the first time;
- * from then on the one in its directory. What changed while it was down it hears from the others. Stateless.
+ * The cluster map with which a node starts: that of its configuration until the first membership change, and the saved
+ * one after that. The node learns later changes from the other members. Stateless.
  */
 public final class StartMap {
     private StartMap() {}
 
     /**
-     * The map of a node.
+     * Returns the map with which this node starts.
      *
-     * @param nodeId of this node
-     * @throws ConfigFile.ConfigException if it is a node of that cluster no longer
+     * @param nodeId the ID of this node
+     * @throws ConfigFile.ConfigException if the node has been removed from its cluster
      */
     public static ClusterMap of(NodeConfig config, String nodeId) throws IOException {
         ClusterMap kept = kept(config.dir());
@@ -29,13 +29,13 @@ public final class StartMap {
         ClusterMap.Node self = kept.node(nodeId);
         if (self == null) {
             throw new ConfigFile.ConfigException("this node was removed from its cluster, and " + config.dir()
-                    + " holds what it had by then. To take part again it needs an empty directory, and 'join HOST:PORT'"
-                    + " of any node");
+                    + " holds its old data. To rejoin, start it with an empty directory and 'join HOST:PORT' with the"
+                    + " address of any node");
         }
         return kept.with(own(config, self));
     }
 
-    /** The node's own line: its ports and address may have been changed since. */
+    /** Returns the node's own entry. Its configured ports and address may have changed since the map was saved. */
     private static ClusterMap.Node own(NodeConfig config, ClusterMap.Node kept) {
         boolean founder = config.given().contains("cluster-node") || config.membersByName();
         if (founder) {
@@ -46,7 +46,7 @@ public final class StartMap {
                 config.clientPort(), config.clusterPort(), config.raftPort());
     }
 
-    /** What stands in a directory, null = nothing that the configuration would not know. */
+    /** Returns the saved map, or null if none is saved or it adds nothing to the configuration. */
     public static @Nullable ClusterMap kept(Path directory) throws IOException {
         if (!Files.exists(directory.resolve(MapFile.NAME))) {
             return null;
@@ -55,7 +55,7 @@ public final class StartMap {
         return content.nodes().isEmpty() ? null : new ClusterMap(content.epoch(), content.nodes(), content.groups());
     }
 
-    /** Keeps a map for the next start. */
+    /** Saves a map for the next start. */
     public static void keep(Path directory, ClusterMap map) throws IOException {
         MapFile.write(directory, new MapFile.Content(map.epoch(), map.nodes(), map.groups()));
     }

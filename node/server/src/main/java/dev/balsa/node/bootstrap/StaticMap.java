@@ -11,12 +11,12 @@ import java.util.List;
  * The cluster map that follows from the configuration: every member in every group, slots in equal ranges. Stateless.
  */
 public final class StaticMap {
-    /** The first epoch; a map that moved slots has a higher one. */
+    /** The first epoch. Every change of the map increases it. */
     private static final long EPOCH = 1;
 
     private StaticMap() {}
 
-    /** @param nodeId of this node, used when the configuration names no members: then it is the only one */
+    /** @param nodeId the ID of this node, which is the only member if the configuration lists none */
     public static ClusterMap of(NodeConfig config, String nodeId) {
         List<ClusterMap.Node> nodes = config.members().isEmpty()
                 ? List.of(new ClusterMap.Node(nodeId, host(config, "127.0.0.1"), config.clientPort(),
@@ -31,8 +31,8 @@ public final class StaticMap {
     }
 
     /**
-     * Slots of group {@code i} of {@code groups}; three groups get 0-5460, 5461-10922 and 10923-16383, as redis-cli
-     * gives them.
+     * Returns the slots of group {@code i} of {@code groups}. Three groups get 0-5460, 5461-10922 and 10923-16383, as
+     * with redis-cli.
      */
     public static SlotRange range(int i, int groups) {
         double share = (double) Slots.COUNT / groups;
@@ -41,7 +41,7 @@ public final class StaticMap {
         return new SlotRange(first, last);
     }
 
-    /** Where others reach a node: the address that it listens on; {@code otherwise} if that is any. */
+    /** Returns the host to advertise: the bind address, or {@code otherwise} if that is a wildcard. */
     public static String host(NodeConfig config, String otherwise) {
         for (String bind : config.bind()) {
             boolean any = List.of("*", "0.0.0.0", "::", "::*").contains(bind) || bind.startsWith("-");

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A group, and beside its keys the stream of its changes. Thread-safe. */
+/** A group's backend, extended with its change feed. Thread-safe. */
 final class FeedBackend implements Backend {
     static final String NAME = StreamRead.FEED;
     private static final String XREAD = "xread";
@@ -38,12 +38,12 @@ final class FeedBackend implements Backend {
         return group.id();
     }
 
-    /** The id behind which everything comes that is not committed yet. */
+    /** Returns the ID after which all changes follow that are not yet committed. */
     String end() {
         return (group.raft().status().committedIndex() + 1) + "-0";
     }
 
-    /** The key of its stream: in a slot of its own; empty if it has none. */
+    /** Returns the key of the feed, which hashes to one of the group's slots; empty if the group has none. */
     String key() {
         BitSet held = group.heldSlots();
         if (held.isEmpty()) {
@@ -58,13 +58,13 @@ final class FeedBackend implements Backend {
         }
     }
 
-    /** Keeps so much from now on; 0: there is no feed. Fails if it cannot begin now. */
+    /** Sets the retention in bytes; 0 disables the feed. If the feed cannot start now, {@link #reconcile} retries. */
     void keep(long most) {
         bytesMax = most;
         reconcile();
     }
 
-    /** Begins or ends, if that is still to be done. Called each second. */
+    /** Starts or stops the feed as needed. Called every second. */
     void reconcile() {
         long most = bytesMax;
         if (most == 0 && !open) {
@@ -80,7 +80,7 @@ final class FeedBackend implements Backend {
             });
             return;
         }
-        // A view is taken between two entries only.
+        // A view is used because it is opened only between two entries.
         var _ = group.view(() -> {
             if (!open && bytesMax > 0) {
                 feed.keep(most, true);
@@ -110,7 +110,7 @@ final class FeedBackend implements Backend {
 
     private void read(Request request, Args args) {
         if (!group.backend().leads() && !request.followerMayServe()) {
-            // Which says who leads.
+            // The group refuses the request and names the leader.
             group.backend().submit(request, args);
             return;
         }
@@ -134,7 +134,7 @@ final class FeedBackend implements Backend {
         }
     }
 
-    /** Not for each entry: who follows has the others by then, too. */
+    /** Serves blocked reads after a short delay, so that one reply covers several entries. */
     private void serveSoon() {
         if (!waiting.isEmpty() && !looks) {
             looks = true;

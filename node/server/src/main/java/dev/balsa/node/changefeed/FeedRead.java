@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An XREAD of a feed: {@code XREAD [COUNT n] [BLOCK ms] STREAMS balsa:feed:{0} id}. Owned by the group's loop.
  *
- * @param index of the entry that was read last
- * @param number of its last change that was read
- * @param blockMillis how long it waits, 0: for ever, -1: not at all
+ * @param index the log index of the last entry read
+ * @param number the number of the last change read within that entry
+ * @param blockMillis the timeout; 0 to block indefinitely, -1 not to block
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared but by identity
+@SuppressWarnings("ArrayRecordComponent") // The array is only compared by identity.
 record FeedRead(Request request, byte[] key, long index, long number, long count, long blockMillis) {
     private static final long COUNT = 10_000;
     private static final int REPLY_BYTES = 1 << 20;
@@ -21,7 +21,7 @@ record FeedRead(Request request, byte[] key, long index, long number, long count
         return args.count() > 2 && args.text(args.count() - 2).startsWith(FeedBackend.NAME);
     }
 
-    /** Null: it was answered with an error. */
+    /** Parses the command. On failure, replies with an error and returns null. */
     static @Nullable FeedRead of(Request request, Args args, GroupFeed feed) {
         long count = COUNT;
         long block = -1;
@@ -35,7 +35,8 @@ record FeedRead(Request request, byte[] key, long index, long number, long count
             block = args.is(i, "BLOCK") ? value : block;
         }
         if (!args.is(i, "STREAMS") || i + 3 != args.count()) {
-            return refuse(request, "ERR a feed is read alone: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
+            return refuse(request,
+                    "ERR a feed must be the only stream in the command: XREAD [COUNT n] [BLOCK ms] STREAMS key id");
         }
         String id = args.text(i + 2);
         if (id.equals("$")) {
@@ -48,8 +49,9 @@ record FeedRead(Request request, byte[] key, long index, long number, long count
         long index = Long.parseLong(parts[0]);
         long number = parts.length > 1 ? Long.parseLong(parts[1]) : 0;
         if (index > 0 && !feed.hasAllBehind(index)) {
-            return refuse(request, "ERR changes behind " + id + " are gone: the oldest there are come behind "
-                    + feed.before() + "-0. Copy the data anew, or read on from there");
+            return refuse(request,
+                    "ERR changes after " + id + " are no longer retained: the oldest available ones follow "
+                    + feed.before() + "-0. Copy the data again, or resume from that ID");
         }
         return new FeedRead(request, args.copy(i + 1), index, number, count, block);
     }
@@ -61,7 +63,7 @@ record FeedRead(Request request, byte[] key, long index, long number, long count
         return null;
     }
 
-    /** False: there is nothing yet, and it waits. */
+    /** Replies with the available changes. Returns false if there are none and the read must block. */
     boolean answer(GroupFeed feed) {
         RespWriter changes = new RespWriter(1024).protocol(request.protocol());
         long[] found = new long[1];
@@ -117,7 +119,7 @@ record FeedRead(Request request, byte[] key, long index, long number, long count
         }
     }
 
-    /** Its time is over, or somebody has ended it. */
+    /** Replies to a read that has timed out or was unblocked. */
     void end(boolean byError) {
         RespWriter reply = new RespWriter(64).protocol(request.protocol());
         if (byError) {

@@ -12,13 +12,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The feeds of all groups of a node. Thread-safe. */
+/** The change feeds of all groups of a node. Thread-safe. */
 public final class Feeds {
     private final List<FeedBackend> groups = new CopyOnWriteArrayList<>();
     private final Supplier<String> missing;
     private volatile long bytesMax;
 
-    /** @param missing why not all groups are here; empty: they are */
+    /** @param missing returns why this node lacks some groups, or an empty string if it has all */
     public Feeds(ReplicaRegistry groups, Settings settings, Supplier<String> missing) {
         this.missing = missing;
         groups.forEach(this::add);
@@ -30,19 +30,19 @@ public final class Feeds {
         });
     }
 
-    /** A group more is here. */
+    /** Called when a replica is added. */
     private void add(Replica group) {
         FeedBackend feed = new FeedBackend(group);
         feed.keep(bytesMax);
         groups.add(feed);
     }
 
-    /** A group has ended. */
+    /** Called when a replica is removed. */
     private void remove(Replica group) {
         groups.removeIf(feed -> feed.group() == group.id());
     }
 
-    /** A group of this node, with its feed; null: it is not here. */
+    /** Returns the backend of a local replica, including its feed, or null if there is none. */
     public @Nullable Backend group(int id) {
         for (FeedBackend group : groups) {
             if (group.group() == id) {
@@ -52,7 +52,7 @@ public final class Feeds {
         return null;
     }
 
-    /** Whether changes are kept. The key of a group's stream is in one of its slots, so these stay meanwhile. */
+    /** Returns whether feeds are enabled. A feed's key is in one of its group's slots, so slots cannot move then. */
     public boolean areOn() {
         return bytesMax != 0;
     }
@@ -61,17 +61,17 @@ public final class Feeds {
         return new AdminRow(InternalCommand.FEEDS, this::keys);
     }
 
-    // BALSA FEEDS: the key of each group's stream, and the id behind which the next changes come.
+    // BALSA FEEDS: the key of each group's feed, and the ID after which new changes follow.
     private void keys(AdminCall call) {
         if (!areOn()) {
-            call.reply().error("ERR there are no feeds: set feed-max-bytes, on all nodes");
+            call.reply().error("ERR change feeds are disabled: set feed-max-bytes on all nodes");
             return;
         }
         if (!missing.get().isEmpty()) {
             call.reply().error("ERR " + missing.get());
             return;
         }
-        // One without slots has no key, and no changes.
+        // A group without slots has no key and no changes.
         List<FeedBackend> serving = groups.stream().filter(group -> !group.key().isEmpty()).toList();
         call.reply().array(2L * serving.size());
         serving.forEach(group -> {
@@ -80,7 +80,7 @@ public final class Feeds {
         });
     }
 
-    /** Called each second. */
+    /** Called every second. */
     public void reconcile() {
         groups.forEach(FeedBackend::reconcile);
     }

@@ -21,11 +21,12 @@ import org.slf4j.LoggerFactory;
  *     log      17: SET a 1, INCR b      18: (time)      19: MULTI DEL a, DEL b EXEC
  *     feed     17-1     17-2                            19-1   19-2
  *
- * Every replica applies the same entries, so all have the same changes under the same ids, and whoever reads goes on at
- * another node where he was. The changes of one entry are read together: their order may differ where keys died.
+ * Every replica applies the same entries, so all have the same changes under the same IDs, and a consumer can resume on
+ * another node. The changes of one entry are delivered together, because the order of expirations within an entry may
+ * differ between replicas.
  */
 
-/** What a group's newest entries have done. Owned by the group's loop. */
+/** The changes made by a group's most recent entries. Owned by the group's loop. */
 final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFeed.class);
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
@@ -39,21 +40,21 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
     private final Effects effects = new Effects(this);
     private final RespWriter text = new RespWriter(16 << 10);
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
-    /** Blocks are used again: the collector would copy new ones, all that are kept, in each of its pauses. */
+    /** Blocks are reused, because the garbage collector would copy all newly allocated live blocks in each pause. */
     private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
     private long bytes;
     private long bytesMax;
-    /** Up to which index nothing is here; all is there behind it. */
+    /** The feed holds all changes after this index, and none up to it. */
     private long before;
     private boolean untold;
 
-    /** What one entry did, as commands. */
+    /** The changes of one entry, as commands. */
     private static final class Entry {
         final byte[] block;
         final int from;
         final int to;
         final long millis;
-        /** Known when the next entry ends. */
+        /** Assigned at the end of the next entry, or at the next read. */
         long index = UNKNOWN;
 
         Entry(byte[] block, int from, int to, long millis) {
@@ -64,21 +65,21 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
         }
     }
 
-    /** Takes changes. */
+    /** Receives changes. */
     interface Reader {
-        /** False: it wants no more entries. */
+        /** Called before each entry. Returns false to stop. */
         boolean entry(long index);
 
         void change(int number, long millis, int database, Args command);
     }
 
-    /** @param news called when there is more to read */
+    /** @param news called when new changes are available */
     GroupFeed(Replica group, Runnable news) {
         this.group = group;
         this.news = news;
     }
 
-    /** Begins to follow, or keeps more or less. Between two entries. */
+    /** Sets the retention, and starts the feed if {@code begins} is set. Must be called between two entries. */
     void keep(long most, boolean begins) {
         bytesMax = most;
         if (begins) {
@@ -94,7 +95,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
     }
 
     private void shrink() {
-        // The newest stays, whatever its size: only its index is not known yet.
+        // The newest entry is kept regardless of its size, because its index may not be known yet.
         while (bytes > bytesMax && entries.size() > 1) {
             Entry oldest = entries.removeFirst();
             bytes -= ENTRY_BYTES;
@@ -112,7 +113,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
         return (int) Math.min(BLOCK_MAX_BYTES, bytesMax / BLOCKS);
     }
 
-    /** Keeps what was written, behind the newest entry or in another block. */
+    /** Stores the pending changes after the newest entry, or in a new block. */
     private void add(long millis) {
         Entry last = entries.peekLast();
         int length = text.length();
@@ -130,12 +131,12 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
         bytes += ENTRY_BYTES;
     }
 
-    /** Index of the newest entry that is applied. */
+    /** Returns the index of the last applied entry. */
     long newest() {
         return group.appliedIndex();
     }
 
-    /** Whether everything behind an index is here. */
+    /** Returns whether all changes after an index are retained. */
     boolean hasAllBehind(long index) {
         return index >= before;
     }
@@ -144,12 +145,12 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
         return before;
     }
 
-    /** Gives the entries behind an index, and of that one the changes behind a number. */
+    /** Delivers the changes after change {@code number} of entry {@code index}. */
     void read(long index, long number, Reader reader) {
         onPublished();
         RespDecoder decoder = new RespDecoder(ANY_SIZE);
         Args command = new Args();
-        // Who keeps up is near the end.
+        // Searches backward, because a consumer that keeps up is near the end.
         List<Entry> unread = entries.reversed().stream()
                 .takeWhile(entry -> entry.index > index || entry.index == index && number != Long.MAX_VALUE).toList();
         for (Entry entry : unread.reversed()) {
@@ -177,7 +178,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
         }
     }
 
-    // -- following the group --------------------------------------------------------------------------------------
+    // -- recording the group's changes ----------------------------------------------------------------------------
 
     @Override
     protected RespWriter next() {
@@ -186,7 +187,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
 
     @Override
     protected void failed(RuntimeException bug) {
-        LOG.error("what a command did is not in the feed", bug);
+        LOG.error("failed to encode a command for the change feed; consumers will get an error", bug);
         untold = true;
     }
 
@@ -216,7 +217,7 @@ final class GroupFeed extends EffectOutput implements ApplyListener, ChangeRecor
             news.run();
         }
         if (effects.takeTorn() || untold) {
-            // What was missed is a gap, and readers are to hear of it.
+            // A lost change is a gap. Dropping the history makes consumers get an error.
             untold = false;
             entries.clear();
             bytes = 0;

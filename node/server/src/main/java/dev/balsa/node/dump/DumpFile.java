@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What SAVE and BGSAVE leave for backup scripts and for a redis-server that takes the directory over: one RDB file with
- * all keys of this node, made of its groups' snapshots. Thread-safe by its lock.
+ * The file that SAVE and BGSAVE write, for backup scripts and for a redis-server that is started in the directory: one
+ * RDB file with all keys of this node, built from its groups' snapshots. Thread-safe (synchronized).
  *
- * <p>It is a copy and no link to the snapshot: who restores a backup by {@code cp} writes into the file that is there,
- * and would destroy the snapshot. Where the file system can (XFS, Btrfs), a copy shares the snapshot's blocks.
+ * <p>It is a copy rather than a hard link, because restoring a backup with {@code cp} overwrites the existing file in
+ * place, which would destroy the snapshot. On file systems with reflinks (XFS, Btrfs), the copy shares the snapshot's
+ * blocks.
  */
 public final class DumpFile {
     private static final Logger LOG = LoggerFactory.getLogger(DumpFile.class);
@@ -52,17 +53,17 @@ public final class DumpFile {
     private long lookedMillis;
 
     /**
-     * How gently it is written.
+     * The limits for writing the dump.
      *
-     * @param none whether no file is wanted, and the snapshots are enough
-     * @param reserveBytes of the disk that must stay free
+     * @param none true if only snapshots are taken and no file is written
+     * @param reserveBytes the disk space that must stay free
      */
     public record Limits(boolean none, long bytesPerSecondMax, long reserveBytes) {}
 
     /**
-     * @param file {@code dbfilename} in {@code dir}, beside the groups' directories
-     * @param address of this node for clients
-     * @param groups of this node; may still grow
+     * @param file {@code dbfilename} in {@code dir}, next to the groups' directories
+     * @param address this node's client address
+     * @param groups this node's replicas, to which more may be added
      * @param background writes files
      */
     public DumpFile(Path file, String address, Limits limits, ReplicaRegistry groups, Executor background) {
@@ -73,12 +74,12 @@ public final class DumpFile {
         this.background = background;
     }
 
-    /** When it was written last, and whether that went well. */
+    /** Returns the time and the result of the last save. */
     public SavedState.View view() {
         return saved.view();
     }
 
-    /** When to write it unasked. */
+    /** Sets the save points for automatic dumps. */
     public void saveAt(SavePoints changed) {
         points = changed;
     }
@@ -87,7 +88,7 @@ public final class DumpFile {
     public void tick(long nowMillis) {
         SavedState.View last = saved.view();
         long changes = appliedWrites() - last.writesAtLast();
-        // Each attempt begins with snapshots of all groups.
+        // Backs off after a failure, because each attempt starts with snapshots of all groups.
         long rest = last.lastOk() ? 0 : Math.max(AFTER_FAILURE_MILLIS, 20 * last.lastTookMillis());
         boolean due = points.areReached(changes, (nowMillis - last.lastMillis()) / 1000)
                 && nowMillis - lookedMillis >= rest;
@@ -98,12 +99,12 @@ public final class DumpFile {
         }
     }
 
-    /** Writes a file that has every write answered before. Completes when it is there. */
+    /** Writes a file that contains every write acknowledged so far. The future completes when the file is in place. */
     public CompletableFuture<Void> save() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
             if (running != null) {
-                // What it writes may be older than this call.
+                // The save in progress may contain data older than this call.
                 next = next == null ? done : next;
                 return next;
             }
@@ -120,10 +121,10 @@ public final class DumpFile {
                 .whenComplete((_, failure) -> ended(done, failure));
     }
 
-    /** A snapshot whose view is taken from now on. */
+    /** Returns a snapshot whose view is taken after this call. */
     private static CompletableFuture<Void> fresh(Replica group) {
         boolean taken = group.saved().isUnderWay();
-        // Composed: if it cannot even begin, the future has failed.
+        // Composed, so that a failure to start also fails the future.
         CompletableFuture<Void> snapshot = CompletableFuture.<Void>completedFuture(null).thenCompose(_ -> group.save());
         return taken ? snapshot.handle((_, _) -> group).thenCompose(Replica::save) : snapshot;
     }
@@ -141,7 +142,7 @@ public final class DumpFile {
         } else {
             Throwable cause = failure instanceof CompletionException && failure.getCause() != null
                     ? failure.getCause() : failure;
-            LOG.warn("{} was not written: {}", file, cause.getMessage());
+            LOG.warn("failed to write {}: {}", file, cause.getMessage());
             done.completeExceptionally(cause);
         }
         if (following != null) {
@@ -149,7 +150,7 @@ public final class DumpFile {
         }
     }
 
-    /** Commands applied so far, of all groups. */
+    /** Returns the number of writes applied so far, in all groups. */
     public long appliedWrites() {
         return groups.stream().mapToLong(group -> group.stats().appliedWrites()).sum();
     }
@@ -162,13 +163,13 @@ public final class DumpFile {
         try {
             for (int attempt = 1; !write(draft); attempt++) {
                 if (attempt == ATTEMPTS) {
-                    throw new IOException("the groups' snapshots change all the time");
+                    throw new IOException("the groups' snapshots were replaced during every attempt to read them");
                 }
             }
             setForeignAside();
             DumpNote.know(List.of(draft, file));
             WholeFile.putInPlace(draft, file);
-            // The one before may come back as a backup, and is somebody else's then.
+            // Forgets the previous dump, so that it counts as foreign if it is restored from a backup.
             DumpNote.know(List.of(file));
         } catch (IOException e) {
             remove(draft);
@@ -180,11 +181,11 @@ public final class DumpFile {
         try {
             Files.deleteIfExists(draft);
         } catch (IOException e) {
-            LOG.warn("{} is of no use and cannot be removed: {}", draft, e.getMessage());
+            LOG.warn("cannot remove the incomplete dump {}: {}", draft, e.getMessage());
         }
     }
 
-    /** False: a snapshot was replaced by a newer one before it was opened. */
+    /** Returns false if a snapshot was replaced by a newer one before it could be opened. */
     private boolean write(Path draft) throws IOException {
         TreeMap<Integer, FileChannel> snapshots = new TreeMap<>();
         try (FileChannel into = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
@@ -218,13 +219,13 @@ public final class DumpFile {
         }
     }
 
-    /** The log and its next snapshot, each about as large, must still fit beside it, or writes would be refused. */
+    /** The log and its next snapshot, each about the same size, must still fit, or writes would be refused. */
     private void checkFreeSpace(Path draft, long bytes) throws IOException {
         long left = Files.getFileStore(draft).getUsableSpace() - bytes;
         long replaced = Files.isRegularFile(file) ? Files.size(file) : 0;
         if (left < limits.reserveBytes() || left + replaced < limits.reserveBytes() + 2 * bytes) {
-            throw new IOException("there is no room for its " + bytes
-                    + " bytes beside the log, its next snapshot and disk-reserve-bytes");
+            throw new IOException("not enough free space for its " + bytes
+                    + " bytes in addition to the log, its next snapshot and disk-reserve-bytes");
         }
     }
 
@@ -236,8 +237,8 @@ public final class DumpFile {
     }
 
     /**
-     * A dump that somebody has put there to restore it is not read: it gets another name, so that this node's own does
-     * not replace it, and the log says what to do. First called before the groups make their directories.
+     * Renames a dump that was placed in the directory for a restore, which is not loaded, so that this node's own dump
+     * does not overwrite it. Logs how to import it. First called before the groups create their directories.
      */
     public void setForeignAside() throws IOException {
         if (DumpNote.isKnown(file)) {
@@ -249,9 +250,9 @@ public final class DumpFile {
         }
         Files.move(file, beside(number));
         String client = "redis-cli -h " + address.replace(":", " -p ");
-        LOG.warn("{} was put there by somebody else and is NOT LOADED: only a server alone on an empty directory does "
-                + "that. It is kept as {}. To have it in place of today's data: '{} SAVE', '{} FLUSHALL', "
-                + "'balsa import {} --addr {}'",
+        LOG.warn("{} was not written by this node and is NOT LOADED: a dump is loaded only at the first start of a"
+                + " standalone server. It was renamed to {}. To replace the current data with it:"
+                + " '{} SAVE', '{} FLUSHALL', 'balsa import {} --addr {}'",
                 file, beside(number), client, client, beside(number), address);
     }
 

@@ -1,4 +1,4 @@
-/** The file dump.rdb: the snapshots of all groups of a node as one, and when it is written. */
+/** The file dump.rdb, which merges the snapshots of all groups of a node, and its save points. */
 @NullMarked
 package dev.balsa.node.dump;
 

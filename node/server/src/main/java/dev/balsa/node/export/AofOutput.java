@@ -12,20 +12,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Writes an appendonly file: an RDB file first if there is one, then commands. Owned by one thread. */
+/** Writes an append-only file: an optional RDB preamble, then commands. Owned by one thread. */
 final class AofOutput extends EffectOutput implements Closeable {
     private static final int BUFFER_BYTES = 256 << 10;
 
     private final FileChannel channel;
     private final RespWriter text = new RespWriter(BUFFER_BYTES);
 
-    /** Creates the file, or empties it. */
+    /** Creates or truncates the file. */
     AofOutput(Path file) throws IOException {
         channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
     }
 
-    /** Copies an RDB file; comes before all commands. */
+    /** Copies an RDB file as the preamble. Must precede all commands. */
     void preamble(Path rdb) throws IOException {
         try (FileChannel from = FileChannel.open(rdb, StandardOpenOption.READ)) {
             long size = from.size();
@@ -35,7 +35,7 @@ final class AofOutput extends EffectOutput implements Closeable {
         }
     }
 
-    /** Writes what was read from an RDB file as a new one; comes before all commands. */
+    /** Writes a keyspace as the RDB preamble. Must precede all commands. */
     void preamble(Keyspace read, long millis) throws IOException {
         try (Snapshot snapshot = read.snapshot()) {
             RdbWriter.write(snapshot, channel, RdbSaveOptions.plain(millis / 1000, read.usedBytes()));
@@ -50,7 +50,7 @@ final class AofOutput extends EffectOutput implements Closeable {
         return text;
     }
 
-    /** Has everything on disk when it returns; returns the file's length. */
+    /** Syncs the file to disk and returns its length. */
     long finish() throws IOException {
         flush();
         channel.force(true);

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- * How long an entry has been idle only this server knows. So it is written what was given to whom:
+ * Only this server knows how long an entry has been idle, so the effect names the claimed entries:
  *
- *     XAUTOCLAIM s g c 5000 0     XCLAIM s g c 0 1-1 1-2 TIME <log time>       what it replied
- *                                 XACK s g 1-3                                 what was deleted meanwhile
+ *     XAUTOCLAIM s g c 5000 0     XCLAIM s g c 0 1-1 1-2 TIME <log time>       the entries in the reply
+ *                                 XACK s g 1-3                                 the entries that had been deleted
  *     XCLAIM s g c 5000 1-1 1-2   XCLAIM s g c 0 1-1 TIME <log time>
- *                                 XCLAIM s g c <for ever> 1-2 JUSTID           takes none, and forgets the deleted
+ *                                 XCLAIM s g c <max idle> 1-2 JUSTID           claims none, but drops deleted entries
  */
 
-/** What XCLAIM and XAUTOCLAIM did. Pure functions. */
+/** Encodes the effects of XCLAIM and XAUTOCLAIM. Pure functions. */
 final class ClaimEffect {
     private static final int FIRST_ID = 5;
 
@@ -65,7 +65,7 @@ final class ClaimEffect {
         }
     }
 
-    /** Those of a command, with the time of delivery as a moment. */
+    /** Returns the options of a command, with an absolute delivery time. */
     private static List<String> options(Args args, int from, long nowMillis) {
         List<String> options = new ArrayList<>();
         long delivered = nowMillis;
@@ -92,7 +92,7 @@ final class ClaimEffect {
         options.forEach(text::bulk);
     }
 
-    /** The command with as many of the first arguments as it has in common. */
+    /** Starts a command, and copies the first {@code same} arguments of the original. */
     private static RespWriter head(EffectOutput out, int index, String word, int count, Args args, int same)
             throws IOException {
         RespWriter text = out.command(index, count);
@@ -103,7 +103,7 @@ final class ClaimEffect {
         return text;
     }
 
-    /** The ids of a list of entries, or of ids. */
+    /** Returns the IDs in a list of entries or of IDs. */
     private static List<String> ids(RespReply list) {
         List<String> ids = new ArrayList<>();
         for (RespReply item : ((RespReply.Array) list).items()) {

@@ -46,7 +46,7 @@ final class DeliveryEffect {
         }
     }
 
-    /** Returns the position of the group's name, which the consumer's name follows. The last GROUP option counts. */
+    /** Returns the position of the group's name, which the consumer's name follows. The last GROUP option wins. */
     private static int groupPosition(Args args) {
         int position = 0;
         for (int i = 1; !args.is(i, "STREAMS"); i += args.is(i, "GROUP") ? 3 : args.is(i, "NOACK") ? 1 : 2) {
@@ -55,7 +55,7 @@ final class DeliveryEffect {
         return position;
     }
 
-    /** Leaves out deleted entries, and those that NOACK has not made pending. */
+    /** Omits deleted entries, and those that are not pending because of NOACK. */
     private static List<String> delivered(Call call, byte[] key, int groupAt, List<RespReply> entries) {
         Args args = call.args();
         Stream stream = Streams.at(call.db(), call.db().find(key, 0, key.length));

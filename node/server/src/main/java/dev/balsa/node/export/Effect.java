@@ -15,27 +15,26 @@ import java.util.Arrays;
 import java.util.List;
 
 /*
- * Some commands would mean something else to a redis-server that loads their text: those that pick by chance, those
- * that ask how long something has been idle, and those that Redis 7.0 does not know. Of these is written what they
- * left:
+ * Some commands would have a different result on a redis-server that replays them: those that choose at random, those
+ * that depend on idle times, and those that Redis 7.0 does not know. Their result is written instead:
  *
  *     DELEX k IFEQ v                  DEL k, or nothing
  *     SET k v IFEQ old KEEPTTL        SET k v PXAT <its expiry time>, or nothing
- *     SPOP s 2                        SREM s a b, or DEL s                     (what it replied)
- *     XADD s MAXLEN 5 * f v           XADD s MAXLEN 5 1700000000000-0 f v      (the id that it replied)
+ *     SPOP s 2                        SREM s a b, or DEL s                     (the members in the reply)
+ *     XADD s MAXLEN 5 * f v           XADD s MAXLEN 5 1700000000000-0 f v      (the ID in the reply)
  *
- *     BLPOP q r 0                     LPOP r                                   (where it popped, not where it came)
+ *     BLPOP q r 0                     LPOP r                                   (logged when served, not when blocked)
  *
- * A payload costs as much as the value, so what is used much has a form of its own.
+ * A RESTORE payload is as large as the value, so common commands have a dedicated encoding.
  */
 
-/** Commands of which the export writes what they did. Pure functions. */
+/** Encodes the commands that are exported as their effects. Pure functions. */
 final class Effect {
     private static final byte[] RESTORE = {'R', 'E', 'S', 'T', 'O', 'R', 'E'};
 
     private Effect() {}
 
-    /** Whether what a command has left is written instead of the command. */
+    /** Returns whether the resulting values are written instead of the command. */
     static boolean concerns(Command command, Args args, Database database) {
         return switch (command.word()) {
             case "SET" -> isCompared(args);
@@ -44,7 +43,7 @@ final class Effect {
         };
     }
 
-    /** Writes what is now under each of the command's keys. */
+    /** Writes the current value of each of the command's keys. */
     static void write(EffectOutput out, int index, String word, Args args, Database database) throws IOException {
         List<byte[]> keys = keys(word, args);
         if (keys.size() == 1) {
@@ -58,7 +57,7 @@ final class Effect {
         });
     }
 
-    /** Writes what is now under a key. */
+    /** Writes the current value of a key. */
     static void writeLeft(EffectOutput out, int index, byte[] key, Database database) throws IOException {
         int ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING) {
@@ -122,7 +121,7 @@ final class Effect {
         return ref == Keyspace.MISSING || database.type(ref) == ValueType.STRING;
     }
 
-    /** Writes SPOP as SREM of the members that it replied, one or a collection of them. */
+    /** Writes SPOP as an SREM of the member or members in its reply. */
     static void writePopped(EffectOutput out, int index, Args args, byte[] reply, Database database)
             throws IOException {
         byte[] key = args.copy(1);
@@ -143,19 +142,19 @@ final class Effect {
         members.forEach(text::bulk);
     }
 
-    /** A nil of RESP2 or RESP3. */
+    /** Returns whether a reply is empty or a RESP2 or RESP3 nil. */
     private static boolean isNothing(byte[] reply) {
         return reply.length == 0 || reply[0] == '_' || reply[1] == '-';
     }
 
-    /** Writes XADD with the id that it replied, {@code $length id}; nothing if it replied nil. */
+    /** Writes XADD with the ID from its reply, {@code $length id}. Writes nothing for a nil reply. */
     static void writeAdded(EffectOutput out, int index, Args args, byte[] reply) throws IOException {
         if (isNothing(reply)) {
             return;
         }
         int from = 1;
         while (reply[from++] != '\n') {
-            // Passes over the length.
+            // Skips the length line.
         }
         byte[] id = Arrays.copyOfRange(reply, from, reply.length - 2);
         int place = idPlace(args);
@@ -169,7 +168,7 @@ final class Effect {
         }
     }
 
-    /** Writes what a command that may wait did, without waiting. Only XREADGROUP does something without a reply. */
+    /** Writes the non-blocking form of a blocking command. Only XREADGROUP can have an effect with a nil reply. */
     static void writeServed(EffectOutput out, int index, String word, Args args, byte[] reply) throws IOException {
         if (isNothing(reply) && !word.equals("XREADGROUP")) {
             return;
@@ -209,7 +208,7 @@ final class Effect {
         }
     }
 
-    /** The bulk strings of a reply, one or an array or a set of them. */
+    /** Returns the bulk strings of a reply, which is a single one, an array or a set. */
     private static List<byte[]> bulks(byte[] reply) {
         List<byte[]> found = new ArrayList<>();
         int at = 0;
@@ -228,7 +227,7 @@ final class Effect {
         return found;
     }
 
-    /** Where the id of an XADD that was carried out stands: behind its options. */
+    /** Returns the position of the ID in a successful XADD, which follows the options. */
     private static int idPlace(Args args) {
         int i = 2;
         while (true) {

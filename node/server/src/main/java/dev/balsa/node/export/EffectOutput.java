@@ -5,8 +5,8 @@ import dev.balsa.proto.resp.RespWriter;
 import java.io.IOException;
 
 /**
- * Where effects are written: as commands that any redis-server reads, with a SELECT where the database changes, and
- * between MULTI and EXEC what must not be torn apart. Owned by one thread.
+ * The destination of effects. It writes commands that any redis-server accepts, adds SELECT when the database changes,
+ * and wraps atomic sequences in MULTI and EXEC. Owned by one thread.
  */
 public abstract class EffectOutput {
     private static final int NONE = -1;
@@ -17,28 +17,28 @@ public abstract class EffectOutput {
     private int depth;
     private boolean opened;
 
-    /** The writer that takes the next command. */
+    /** Returns the writer for the next command. */
     protected abstract RespWriter next() throws IOException;
 
-    /** Whether what a command did is to be written at all. */
+    /** Returns whether the effects of this command are written at all. */
     protected boolean accepts(Command command) {
         return true;
     }
 
-    /** A value that takes so much memory is about to be written as a whole. */
+    /** Called before a value of this size in memory is written in full. */
     protected void payload(long bytes) {}
 
-    /** What a command did could not be written, for a fault in our code: its client must not suffer for that. */
+    /** Called when an internal error prevents encoding an effect. This must not affect the command's client. */
     protected void failed(RuntimeException bug) {
         throw bug;
     }
 
-    /** The next command begins with a SELECT: others may have written since the last one. */
+    /** Forces a SELECT before the next command, because other writers may have changed the database. */
     protected final void forgetDatabase() {
         database = NONE;
     }
 
-    /** What follows is of one transaction or script. */
+    /** Starts the effects of one transaction or script. */
     final void beginWhole() {
         if (depth++ == 0) {
             opened = false;
@@ -56,7 +56,7 @@ public abstract class EffectOutput {
         void write() throws IOException;
     }
 
-    /** Puts the commands that stand for one client command between MULTI and EXEC. */
+    /** Wraps the commands that represent one client command in MULTI and EXEC. */
     final void atomically(Commands several) throws IOException {
         beginWhole();
         try {
@@ -67,8 +67,7 @@ public abstract class EffectOutput {
     }
 
     /**
-     * Begins a command, with a SELECT before it where the database changes; as many arguments must follow in the
-     * writer returned.
+     * Starts a command, after a SELECT if the database changes. The caller writes that many arguments to the result.
      */
     final RespWriter command(int ofDatabase, int arguments) throws IOException {
         RespWriter writer = selected(ofDatabase);
@@ -76,7 +75,7 @@ public abstract class EffectOutput {
         return writer;
     }
 
-    /** The writer for one command as it is, its array header included. */
+    /** Returns the writer for one complete command, including its array header. */
     final RespWriter selected(int ofDatabase) throws IOException {
         if (depth > 0 && !opened) {
             opened = true;
@@ -101,12 +100,12 @@ public abstract class EffectOutput {
         commands++;
     }
 
-    /** Commands written, SELECT not counted. */
+    /** Returns the number of commands written, excluding SELECT. */
     final long commands() {
         return commands;
     }
 
-    /** The highest database that was selected. */
+    /** Returns the highest database that was selected. */
     final int highestDatabase() {
         return highestDatabase;
     }

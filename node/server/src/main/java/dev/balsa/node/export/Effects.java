@@ -22,17 +22,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A redis-server that loads or follows removes nothing by itself: what log time let die must be deleted by a command,
- * and in time, or a later INCR would see a value that was gone. So each entry goes three steps:
+ * A redis-server does not expire keys while it loads a file or acts as a replica. Keys that expire by log time must be
+ * deleted explicitly and in time, or a later INCR would see an expired value. So each entry takes three steps:
  *
- *     1  time moves on to the entry's; each key that is due is removed      DEL key
- *     2  each command runs; if it replied an error it changed nothing       (left out)
- *     3  it is written, deadlines made absolute                             SET key value PXAT ...
+ *     1  the time advances to the entry's; each expired key is removed      DEL key
+ *     2  each command runs; one that returns an error has changed nothing   (omitted)
+ *     3  the command is written, with absolute expiry times                 SET key value PXAT ...
  */
 
 /**
- * Writes what commands do while they run, as commands that any redis-server understands: for the export of a log, and
- * for servers that follow a replica. Owned by the engine thread.
+ * Records the effects of commands as they run, as commands that any redis-server accepts. Used for log exports and for
+ * Redis replicas. Owned by the engine thread.
  */
 public final class Effects implements ChangeRecorder {
     private static final int SLICE = 1024;
@@ -44,7 +44,7 @@ public final class Effects implements ChangeRecorder {
     private boolean whole;
     private boolean lent;
     private boolean torn;
-    /** The last command that was none of the special kinds, and whether it is SET: the next is mostly the same. */
+    /** Caches the last ordinary command and whether it is SET, because the next one is usually the same. */
     private @Nullable Command ordinary;
     private boolean isSet;
 
@@ -52,14 +52,14 @@ public final class Effects implements ChangeRecorder {
         this.out = out;
     }
 
-    /** Whether, since it was asked last, a command has failed in the middle: what it had changed was not written. */
+    /** Returns and clears whether a command has thrown after changing data, so that its changes were not written. */
     public boolean takeTorn() {
         boolean was = torn;
         torn = false;
         return was;
     }
 
-    /** Log time may have moved on: what died by it is removed, and that is written. */
+    /** Removes the keys that have expired since the log time last advanced, and writes their deletion. */
     public void deaths(Keyspace keyspace) {
         if (keyspace.logMillis() == timeMillis) {
             return;
@@ -70,7 +70,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    /** Nobody's command removed the key: those who follow need one. */
+    /** Writes a DEL for a key that expired or was evicted. */
     public void removed(int database, byte[] key) {
         try {
             delete(database, key);
@@ -79,7 +79,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    /** Writes the expiration of hash fields, which followers do not remove by themselves. */
+    /** Writes the expiration of hash fields, which Redis replicas do not remove themselves. */
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
         try {
             // Sorted, because the order in which they are found differs between replicas.
@@ -105,7 +105,7 @@ public final class Effects implements ChangeRecorder {
                     || InternalCommand.TXN_RELEASE.is(command.spec().name())) {
                 runCrossGroup(command, call);
             } else {
-                // Marks of watched keys and the like are state that no other server has.
+                // Internal commands change state that other servers do not have, such as the marks of watched keys.
                 command.body().run(call);
             }
         } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Rows of one table.
+    @SuppressWarnings("ReferenceEquality") // Commands are unique rows of one table.
     private boolean isOrdinary(Command command) {
         if (command != ordinary) {
             if (command.runsScript() || InternalCommand.isInternal(command.spec().name()) || !out.accepts(command)) {
@@ -143,7 +143,7 @@ public final class Effects implements ChangeRecorder {
     /** Redis has no cross-group transactions, so each group emits the final values of its own keys. */
     private void runCrossGroup(Command command, Call call) throws IOException {
         Set<RemoteKeys.Place> changed = call.state().transactions().remoteKeys().changed();
-        changed.clear(); // A step that comes too late changes nothing.
+        changed.clear(); // A late step changes nothing.
         lent = true;
         out.beginWhole();
         try {
@@ -169,7 +169,7 @@ public final class Effects implements ChangeRecorder {
 
     private void runOne(Command command, Call call) throws IOException {
         int from = call.reply().length();
-        // Whether it means the same to any server at any time.
+        // True if the command has the same effect on any server at any time.
         boolean plain = command.export() == Export.AS_SENT || isSet && call.args().count() == 3;
         boolean existed = !plain && command.export() == Export.TIMED && exists(call);
         long changes = call.keyspace().changeCount();
@@ -221,7 +221,7 @@ public final class Effects implements ChangeRecorder {
         });
     }
 
-    /** Its reply was too long to be kept. */
+    /** Writes the current values of the keys, because the reply was too long to keep. */
     private void writeWithoutReply(Command command, Call call) throws IOException {
         SpecTable.keys(command.spec(), call.args(), i -> {
             try {

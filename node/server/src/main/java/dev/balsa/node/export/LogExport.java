@@ -33,11 +33,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /*
- * What had died by the time of an entry is known only to somebody who runs the commands. So they are run here, against
- * a keyspace as a replica's, and Effects writes what they do.
+ * The keys that have expired by the time of an entry can only be determined by executing the commands. The export
+ * therefore replays them against a keyspace, as a replica would, and Effects records the results.
  */
 
-/** Writes the state and the log of a stopped replica as an appendonly file that redis-server loads. Single use. */
+/** Writes the state and the log of a stopped replica as an append-only file that redis-server loads. Single use. */
 public final class LogExport {
     private static final long ARENA_BYTES = 32L << 30;
     private static final int SLICE = 1024;
@@ -58,7 +58,7 @@ public final class LogExport {
     private final UserRights users = new UserRights();
     private final Effects effects;
     private @Nullable DamagedFileException damaged;
-    /** Slots have moved: what came from another group, or went there, is no command of a client. */
+    /** True if slots have been migrated. Migrated keys are not client commands, so only the final state is written. */
     private boolean onlyTheEnd;
 
     private LogExport(ScriptVerdicts verdicts, ReplicaState state, AofOutput out) {
@@ -79,34 +79,34 @@ public final class LogExport {
     }
 
     /**
-     * What is to be exported.
+     * The data to export.
      *
-     * @param group directory of the replica, e.g. {@code DIR/g0}
-     * @param until index of the last entry, Long.MAX_VALUE for all
-     * @param databases how many the node is configured with
+     * @param group the directory of the replica, e.g. {@code DIR/g0}
+     * @param until the index of the last entry, Long.MAX_VALUE for all
+     * @param databases the node's configured number of databases
      */
     public record Source(Path group, long until, int databases) {}
 
     /**
-     * What was exported.
+     * The result of an export.
      *
-     * @param snapshotIndex index of the last entry in the snapshot that the file begins with, 0 without one
-     * @param lastIndex of the last entry exported
-     * @param entries exported from the log, those without commands included
-     * @param commands in the file behind the snapshot, SELECT not counted
-     * @param expired how many of them are the DEL of a key that died of its deadline
-     * @param members of the group by the newest configuration found, 0 if none was
-     * @param databases that the loading server needs at least
-     * @param damagedSnapshot what was wrong with a newer snapshot that the log made unnecessary, else null
+     * @param snapshotIndex the last index in the snapshot that starts the file, 0 without one
+     * @param lastIndex the index of the last entry exported
+     * @param entries the number of log entries exported, including those without commands
+     * @param commands the number of commands after the snapshot, excluding SELECT
+     * @param expired the number of those commands that delete an expired key
+     * @param members the group's size in the newest configuration found, 0 if none was found
+     * @param databases the minimum number of databases that the loading server needs
+     * @param damagedSnapshot the error in a newer snapshot that was skipped by replaying the log, or null
      */
     public record Result(
             long snapshotIndex, long lastIndex, long entries, long commands, long expired, int members, int databases,
             long bytes, @Nullable String damagedSnapshot) {}
 
     /**
-     * Writes {@code file}, which is on disk when this returns and useless when it throws.
+     * Writes {@code file}, which is synced to disk on return and unusable after an exception.
      *
-     * @throws IOException if anything is damaged or missing: the message names file and offset
+     * @throws IOException if data is damaged or missing; the message names the file and the offset
      */
     public static Result write(Source source, Path file) throws IOException {
         Ahead ahead = ahead(source);
@@ -125,7 +125,7 @@ public final class LogExport {
         }
     }
 
-    /** Takes the newest snapshot that is whole, not beyond the last index wanted, and not before the log. */
+    /** Loads the newest intact snapshot that the log continues and that does not exceed the last requested index. */
     private void begin(Source source, long firstIndex) throws IOException {
         for (Path directory : SavedSnapshot.list(source.group())) {
             long index = SavedSnapshot.index(directory);
@@ -145,7 +145,7 @@ public final class LogExport {
                 throw damaged;
             }
             throw new IOException("the log begins at index " + firstIndex
-                    + " and there is no snapshot of what was before it"
+                    + " and there is no snapshot of the earlier entries"
                     + (source.until() == Long.MAX_VALUE ? "" : " up to index " + source.until()));
         }
     }
@@ -174,7 +174,7 @@ public final class LogExport {
         }
     }
 
-    /** Where slots have moved, the file has what was there in the end, and none of what was still on its way. */
+    /** After a slot migration, writes the final state, without the slots that were still in transit. */
     private void writeEnd() throws IOException {
         if (onlyTheEnd) {
             state.slots().emptied();
@@ -183,7 +183,7 @@ public final class LogExport {
     }
 
     private void entries(SegmentLogReader log, long until) throws IOException {
-        // What is damaged behind the last index wanted is not looked at.
+        // Damage after the last requested index is ignored.
         for (long read = log.firstIndex() - 1; read < until; read++) {
             @Nullable LogRecord record = log.next();
             if (record == null) {
@@ -219,16 +219,16 @@ public final class LogExport {
         @Override
         public void executing(Call call, int database) {
             if (database >= keyspace.databases()) {
-                throw new UncheckedIOException(new IOException("a command in database " + database + ", but only "
-                        + keyspace.databases() + " databases are there: say how many the node has with --databases"));
+                throw new UncheckedIOException(new IOException("a command uses database " + database + ", but only "
+                        + keyspace.databases() + " databases are assumed: specify the node's number with --databases"));
             }
         }
     }
 
     /**
-     * What has to be known before the log is read from its beginning.
+     * The facts that a first pass must collect before the log is replayed.
      *
-     * @param verdicts on scripts that ran for long: they stand behind them
+     * @param verdicts the verdicts on long-running scripts, which follow their scripts in the log
      */
     private record Ahead(ScriptVerdicts verdicts, boolean slotsMoved) {}
 
@@ -236,7 +236,7 @@ public final class LogExport {
         ScriptVerdicts verdicts = new ScriptVerdicts();
         boolean slotsMoved = false;
         try (SegmentLogReader log = SegmentLogReader.open(source.group().resolve("log"))) {
-            // What is damaged behind the last index wanted is not looked at.
+            // Damage after the last requested index is ignored.
             for (long read = log.firstIndex() - 1; read < source.until(); read++) {
                 LogRecord record = log.next();
                 if (record == null) {
@@ -251,7 +251,7 @@ public final class LogExport {
         return new Ahead(verdicts, slotsMoved);
     }
 
-    /** What scripts ask for. */
+    /** The environment of replayed scripts. */
     private final class Surroundings implements Scripting.Surroundings {
         @Override
         public Scripting.Rights rights(String user, String rights) {
@@ -271,7 +271,7 @@ public final class LogExport {
         @Override
         public void ask(RunningScript script, long call, Args asked, RespWriter reply) {
             byte[] told = verdicts.answer(script.id(), call);
-            // The log ends before it was told: what it did then is not in it.
+            // The log ends before the answer, so the rest of the script cannot be replayed.
             ScriptVerdicts.endUnless(told != null);
             if (told != null) {
                 reply.raw(told, 0, told.length);
@@ -279,7 +279,7 @@ public final class LogExport {
         }
     }
 
-    /** Nobody is answered. */
+    /** Discards the replies to blocked commands. */
     private static final class DiscardingListener implements ReadyKeys.Listener {
         @Override
         public int protocol(long id) {
@@ -293,7 +293,7 @@ public final class LogExport {
         public void ended(Waiters.Waiter waiter, Waiters.End how, RespWriter answer) {}
     }
 
-    /** Nobody's command removed these. */
+    /** Writes expirations and evictions. */
     private final class Removals implements KeyspaceListener {
         @Override
         public void expired(int database, byte[] key) {

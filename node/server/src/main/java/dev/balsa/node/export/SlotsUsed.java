@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots in which a stopped replica has keys, or had some: which of them its group was given shows in nothing else
- * of an older directory. Single use.
+ * Finds the slots in which a stopped replica has or had keys. In a directory from an older release, this is the only
+ * evidence of the group's slots. Single use.
  */
 public final class SlotsUsed {
     private static final long ARENA_BYTES = 32L << 30;
@@ -40,9 +40,9 @@ public final class SlotsUsed {
     }
 
     /**
-     * Reads snapshot and log; a replica without log waits to be bootstrapped.
+     * Reads the snapshot and the log. A replica without a log has not been bootstrapped yet.
      *
-     * @param group directory of the replica, e.g. {@code DIR/g0}
+     * @param group the directory of the replica, e.g. {@code DIR/g0}
      * @throws IOException if they cannot be read
      */
     public static BitSet of(Path group, int databases) throws IOException {
@@ -60,7 +60,7 @@ public final class SlotsUsed {
         return used.slots;
     }
 
-    /** A first start that was killed may have left no more than the beginning of a log. */
+    /** A first start that was killed may have left only a partly initialized log. */
     private static boolean isBootstrapped(Path log) throws IOException {
         if (!Files.isDirectory(log)) {
             return false;

@@ -9,8 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /*
- * What redis-server does with times while it loads an appendonly file decides the form of the commands here: no key
- * dies while loading, whatever its deadline, and a deadline that has passed does not delete its key. So
+ * The form of these commands follows from how redis-server loads an append-only file: no key expires during the load,
+ * and an expiry time in the past does not delete its key. So
  *
  *     SET k v EX 10            is written  SET k v PXAT <log time + 10000>
  *     SETEX k 10 v                         SET k v PXAT ...
@@ -18,13 +18,13 @@ import java.lang.foreign.ValueLayout;
  *     GETEX k EX 10                        GETEX k PXAT ...
  *     RESTORE k 10 <payload>               SET k <value> PXAT ...
  *
- * and a deadline that lay in the past when the command ran becomes the DEL that it was. RESTORE is written as what it
- * did because a payload of a newer Redis would not load into an older one.
+ * and an expiry time that was already in the past when the command ran becomes a DEL. RESTORE is written as its result,
+ * because an older Redis cannot load the payload of a newer one.
  */
 
-/** The commands that give a key a deadline, rewritten so that they mean the same at any time. Pure functions. */
+/** Rewrites the commands that set a TTL so that they have the same effect at any time. Pure functions. */
 final class TimedCommand {
-    /** The command gives its key no deadline. */
+    /** The command sets no expiry time. */
     static final long NONE = Long.MIN_VALUE;
 
     private static final byte[] PXAT = {'P', 'X', 'A', 'T'};
@@ -32,10 +32,10 @@ final class TimedCommand {
     private TimedCommand() {}
 
     /**
-     * The deadline, in milliseconds since 1970, that a command which has run without an error asks for key 1.
+     * Returns the expiry time that a successful command requests for its key, in milliseconds since the epoch.
      *
-     * @param word of a command that is exported as {@link dev.balsa.node.command.call.Export#TIMED}
-     * @param nowMillis log time
+     * @param word the name of a command that is exported as {@link dev.balsa.node.command.call.Export#TIMED}
+     * @param nowMillis the log time
      */
     static long expireAt(String word, Args args, long nowMillis) {
         return switch (word) {
@@ -50,7 +50,7 @@ final class TimedCommand {
         };
     }
 
-    /** Writes the command with its deadline in absolute form; {@code keyspace} is as the command left it. */
+    /** Writes the command with an absolute expiry time. {@code keyspace} is the state after the command. */
     static void write(EffectOutput out, int database, String word, Args args, long deadline, Keyspace keyspace)
             throws IOException {
         switch (word) {
@@ -71,7 +71,7 @@ final class TimedCommand {
         }
     }
 
-    /** Everything but the options of time, then PXAT. */
+    /** Writes the command without its time options, followed by PXAT. */
     private static void writeOptions(EffectOutput out, int database, Args args, int from, long deadline)
             throws IOException {
         int kept = args.count();
@@ -132,7 +132,7 @@ final class TimedCommand {
         }
     }
 
-    /** The last one counts: the same unit may be given again. */
+    /** The same time option may be repeated, and the last one wins. */
     private static long lastTime(Args args, int from, long nowMillis) {
         int at = 0;
         for (int i = from; i < args.count(); i++) {

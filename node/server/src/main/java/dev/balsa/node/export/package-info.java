@@ -1,4 +1,4 @@
-/** A replica's snapshot and log as an appendonly file of Redis. */
+/** Export of a replica's snapshot and log as a Redis append-only file, and the encoding of command effects. */
 @NullMarked
 package dev.balsa.node.export;
 

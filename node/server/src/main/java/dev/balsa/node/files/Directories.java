@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Directories with what is in them. Stateless. */
+/** Directory utilities. Stateless. */
 public final class Directories {
     private static final String GROUP = "g[0-9]{1,5}";
 
     private Directories() {}
 
-    /** Those in which a node has its groups. */
+    /** Returns the group directories in a node's data directory. */
     public static List<Path> groups(Path node) throws IOException {
         try (Stream<Path> files = Files.list(node)) {
             return files.filter(Files::isDirectory)
@@ -21,7 +21,7 @@ public final class Directories {
         }
     }
 
-    /** Removes one with everything in it; nothing if it is not there. */
+    /** Removes a directory recursively, if it exists. */
     public static void remove(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;

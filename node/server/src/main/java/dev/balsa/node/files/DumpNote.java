@@ -12,9 +12,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Tells the {@code dump.rdb} that this node wrote, or took over at its first start, from one that somebody has put
- * there since. The file {@code dump-note} beside it has a line for each: length, time of change, and the end, which is
- * the checksum of everything. Stateless.
+ * Distinguishes a {@code dump.rdb} that this node wrote, or imported at its first start, from one that was placed there
+ * later. The file {@code dump-note} next to it has one line per known dump: the length, the modification time, and the
+ * last bytes, which are the RDB checksum. Stateless.
  */
 public final class DumpNote {
     private static final String NAME = "dump-note";
@@ -22,7 +22,7 @@ public final class DumpNote {
 
     private DumpNote() {}
 
-    /** From now on these are known, and no others. Those that are not there are left out. */
+    /** Replaces the list of known dumps with these files, omitting those that do not exist. */
     public static void know(List<Path> files) throws IOException {
         List<String> lines = new ArrayList<>();
         for (Path file : files) {
@@ -33,7 +33,7 @@ public final class DumpNote {
         WholeFile.write(files.getFirst().resolveSibling(NAME), lines);
     }
 
-    /** Whether {@code file} is one that this node knows; also true when there is none. */
+    /** Returns whether {@code file} is a known dump or does not exist. */
     public static boolean isKnown(Path file) throws IOException {
         if (Files.isRegularFile(file) && !Files.isReadable(file)) {
             return false;
@@ -48,13 +48,13 @@ public final class DumpNote {
         }
     }
 
-    /** An older version wrote no note, and took over what was there before the first group. */
+    /** An older release wrote no note, and imported a dump that predates the creation of group 0. */
     private static boolean isOlderThanData(Path file) throws IOException {
         Path founded = file.resolveSibling("g0").resolve("identity");
         return Files.exists(founded) && changed(file).compareTo(changed(founded)) <= 0;
     }
 
-    /** When the file came here or was changed: a copy can bring its time of modification along. */
+    /** Returns the inode change time, because a copy can preserve the modification time. */
     private static FileTime changed(Path file) throws IOException {
         return (FileTime) Files.getAttribute(file, "unix:ctime");
     }

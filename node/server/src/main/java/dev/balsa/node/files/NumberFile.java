@@ -9,10 +9,10 @@ import java.util.List;
 /**
  * A file that holds one number.
  *
- * @param meaning for whoever opens it
+ * @param meaning a comment for human readers of the file
  */
 public record NumberFile(Path path, String meaning) {
-    /** 0 if there is no such file. */
+    /** Returns the number, or 0 if the file does not exist. */
     public int read() throws IOException {
         if (!Files.exists(path)) {
             return 0;
@@ -25,7 +25,7 @@ public record NumberFile(Path path, String meaning) {
         return Integer.parseInt(lines.getFirst());
     }
 
-    /** It is on disk when this returns. */
+    /** Writes the number and syncs it to disk. */
     public void write(int number) throws IOException {
         WholeFile.write(path, List.of("# " + meaning, Integer.toString(number)));
     }

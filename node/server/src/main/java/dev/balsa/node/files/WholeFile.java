@@ -9,11 +9,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** Small files in a node's directory that are there whole or not at all, whenever the machine stops. Stateless. */
+/** Writes small files atomically and durably, so that a crash never leaves a partial file. Stateless. */
 public final class WholeFile {
     private WholeFile() {}
 
-    /** Replaces {@code file}; it is on disk when this returns. */
+    /** Replaces {@code file} and syncs it to disk. */
     public static void write(Path file, List<String> lines) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.write(draft, lines, StandardCharsets.ISO_8859_1);

@@ -1,4 +1,4 @@
-/** Files in a node's directory beside those of its groups. */
+/** The files in a node's data directory, other than those of its groups. */
 @NullMarked
 package dev.balsa.node.files;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes that the target takes at once, each with the place behind it. Used by one thread. */
+/** Changes that the target applies atomically, each with its end offset in the stream. Used by one thread. */
 final class ChangeBatch {
     private static final int COMMANDS = 1024;
     private static final int BYTES = 256 << 10;
@@ -17,7 +17,7 @@ final class ChangeBatch {
     private long bytes;
     private int commands;
 
-    /** @param id of what the target follows, from {@code offset} on */
+    /** @param id the stream that the target follows, starting at {@code offset} */
     ChangeBatch(GroupTarget target, String id, long offset) {
         this.target = target;
         this.id = id;
@@ -25,7 +25,7 @@ final class ChangeBatch {
         to = offset;
     }
 
-    /** @param command empty: only the place and the database change */
+    /** @param command empty to change only the offset and the database */
     void add(long end, int database, byte[]... command) {
         words.add(MigrationTarget.word(Long.toString(end)));
         words.add(MigrationTarget.word(Integer.toString(database)));
@@ -38,7 +38,7 @@ final class ChangeBatch {
         to = end;
     }
 
-    /** The place and the database are these, if it was not there yet. */
+    /** Advances to this offset and database, unless the batch has already reached the offset. */
     void reach(long end, int database) {
         if (to < end) {
             add(end, database);
@@ -49,7 +49,7 @@ final class ChangeBatch {
         return commands >= COMMANDS || bytes >= BYTES;
     }
 
-    /** Has the target take them, soon. */
+    /** Sends the changes to the target asynchronously. */
     void send() throws IOException {
         if (commands > 0) {
             target.apply(id, from, words);

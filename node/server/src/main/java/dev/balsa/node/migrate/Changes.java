@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Makes commands of a source's stream and has the target take them; what stands between MULTI and EXEC at once. Used by
- * one thread.
+ * Parses a source's replication stream and applies it to the target. The commands between MULTI and EXEC are sent
+ * together. Used by one thread.
  */
 final class Changes implements AutoCloseable {
     private static final int FIRST_BYTES = 256 << 10;
@@ -31,8 +31,8 @@ final class Changes implements AutoCloseable {
     private boolean whole;
 
     /**
-     * @param at where the target stands in the stream
-     * @param master whose stream it is
+     * @param at the target's position in the stream
+     * @param master the source of the stream
      */
     Changes(Spool spool, MigrationTarget target, MigrationTarget.Position at, SourceMaster master) throws IOException {
         this.spool = spool;
@@ -43,12 +43,16 @@ final class Changes implements AutoCloseable {
         database = at.database();
     }
 
-    /** The place up to which commands were made of it. */
+    /** Returns the offset up to which the stream has been parsed. */
     long offset() {
         return offset;
     }
 
-    /** Takes what has come, or waits a little for it. @throws IOException when the link is broken and all is done */
+    /**
+     * Processes the available data, or waits briefly for more.
+     *
+     * @throws IOException when the link has broken and all received data has been processed
+     */
     void take() throws IOException, InterruptedException {
         if (filled == bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 64, 2L * bytes.length));
@@ -70,7 +74,7 @@ final class Changes implements AutoCloseable {
             length = at == filled ? 0 : decoder.decode(bytes, at, filled, args);
         }
         if (length < 0) {
-            throw new UserError("the source sends what is no command, at " + offset + ": " + decoder.error());
+            throw new UserError("the source sent invalid RESP at offset " + offset + ": " + decoder.error());
         }
         System.arraycopy(bytes, at, bytes, 0, filled - at);
         filled -= at;
@@ -90,7 +94,7 @@ final class Changes implements AutoCloseable {
                 whole = word.equals("MULTI");
                 spread.add(offset, database);
             }
-            // Signs of life, and messages that nobody keeps.
+            // Heartbeats and Pub/Sub messages change no data.
             case "", "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> spread.add(offset, database);
             default -> {
                 Args command = OldForms.dated(word, args, () -> spool.cameMillis(offset));
@@ -103,7 +107,7 @@ final class Changes implements AutoCloseable {
         }
     }
 
-    /** A master of a cluster says these things of its own slots, and they must not reach those of the others. */
+    /** On a cluster master these commands apply to its own slots only, and must not affect those of other masters. */
     private void ofCluster(String word, Args command) throws IOException {
         switch (word) {
             case "FLUSHALL", "FLUSHDB" -> spread.addToAll(offset, database, MigrationTarget.word(SourceCommands.EMPTY),
@@ -115,7 +119,7 @@ final class Changes implements AutoCloseable {
                     spread.add(offset, database);
                 }
             }
-            // A key that comes from another master.
+            // A key is being migrated from another master.
             case "RESTORE-ASKING" -> throw new SourceMasters.SlotsMovedException();
             default -> spread.add(offset, database, command);
         }

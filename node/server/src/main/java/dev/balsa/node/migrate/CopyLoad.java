@@ -18,8 +18,9 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Brings a source's copy, of any size, to the target, key by key. A key that is due comes along: the source may have
- * prolonged it since. It is read twice, so that one that cannot be taken over changes nothing. Used by one thread.
+ * Loads a source's full copy, of any size, into the target, key by key. Expired keys are included, because the source
+ * may have extended their TTL since. The copy is read twice, so that an unusable one changes nothing. Used by one
+ * thread.
  */
 final class CopyLoad implements AutoCloseable {
     private static final int TOLD_KEYS = 1 << 18;
@@ -35,8 +36,8 @@ final class CopyLoad implements AutoCloseable {
     private Progress progress = new Progress();
 
     /**
-     * @param file that is gone in the end
-     * @param functions whether its functions count
+     * @param file the copy, which is deleted on close
+     * @param functions whether its functions are loaded
      */
     CopyLoad(Path file, boolean functions, Consumer<String> out) {
         this.file = file;
@@ -44,7 +45,7 @@ final class CopyLoad implements AutoCloseable {
         functionsAreThere = !functions;
     }
 
-    /** @throws UserError if it cannot be loaded into so many databases */
+    /** @throws UserError if the copy cannot be loaded into this number of databases */
     void check(int databases) throws IOException {
         try {
             DumpSlices.read(file, new CopyListener(), view -> {
@@ -54,33 +55,33 @@ final class CopyLoad implements AutoCloseable {
                 }
             });
         } catch (RdbException e) {
-            throw new UserError("the copy of the source cannot be loaded, and nothing has changed: " + e.getMessage());
+            throw new UserError("cannot load the copy of the source; the target is unchanged: " + e.getMessage());
         }
         requireDatabase(highestDatabase, databases);
     }
 
     static void requireDatabase(int index, int databases) {
         if (index >= databases) {
-            throw new UserError("the source has keys in database " + index + ", and there are " + databases
-                    + " databases here: say 'databases " + (index + 1) + "' in the configuration");
+            throw new UserError("the source has keys in database " + index + ", but the target has only " + databases
+                    + " databases: set 'databases " + (index + 1) + "' in the configuration");
         }
     }
 
     /**
-     * @param from the place that the target has reached
-     * @return the place behind the last command, which is that of the target now
+     * @param from the target's current offset
+     * @return the target's new offset, after the last command
      */
     long run(MigrationTarget target, String id, long from) throws IOException {
         place = from;
         progress = new Progress();
         try (Spread spread = new Spread(target, id, from)) {
             DumpSlices.read(file, RedisData.Listener.NONE, view -> take(view, spread));
-            // A replica's stream goes on in this database, and does not begin with a SELECT.
+            // The stream from a replica continues in this database, without an initial SELECT.
             spread.add(++place, selected);
             spread.send();
             target.awaitApplied();
         }
-        out.accept("copy       all " + all + " keys are there");
+        out.accept("copy       all " + all + " keys are loaded");
         return place;
     }
 
@@ -142,7 +143,7 @@ final class CopyLoad implements AutoCloseable {
         Files.deleteIfExists(file);
     }
 
-    /** Hears what the copy says beside its keys. */
+    /** Listener for the AUX fields and warnings of the copy. */
     private final class CopyListener implements RedisData.Listener {
         @Override
         public void field(String name, byte[] value) {
@@ -154,7 +155,7 @@ final class CopyLoad implements AutoCloseable {
         @Override
         public void odd(String line) {
             if (line.contains("module")) {
-                throw new UserError("the source has data of modules, which cannot come along: " + line);
+                throw new UserError("the source has module data, which cannot be migrated: " + line);
             }
             out.accept("copy       " + line);
         }

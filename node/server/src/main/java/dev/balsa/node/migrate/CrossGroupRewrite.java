@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Works out what a command does to keys of several groups, of which none could run it: RENAME, SUNIONSTORE, LMOVE. Used
- * by one thread.
+ * Computes the effects of a command whose keys are in several groups, so that no single group can run it, such as
+ * RENAME, SUNIONSTORE or LMOVE. Used by one thread.
  */
 final class CrossGroupRewrite implements AutoCloseable {
     private static final long ARENA_BYTES = 32L << 30;
@@ -26,27 +26,27 @@ final class CrossGroupRewrite implements AutoCloseable {
     private final ReplicaState state = new ReplicaState(1, ARENA_BYTES);
 
     /**
-     * A key before the command.
+     * The state of a key before the command.
      *
-     * @param payload as DUMP has it, then the deadline; empty: there is no such key
+     * @param payload the DUMP payload and the expiry time; empty if the key does not exist
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Value(byte[] key, byte[][] payload) {}
 
-    /** A key that has changed, and the command that does that to it. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A changed key, and the command that applies the change. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Change(int database, byte[] key, byte[][] command) {}
 
     /**
-     * What becomes of the keys, in their order.
+     * Returns the changes, in the order of the keys.
      *
-     * @param done whether one of the groups has it already, and may have gone on: then what fails here was done there
+     * @param done true if one group has already applied the command and may have advanced; an error is then ignored
      */
     List<Change> run(int database, Args command, List<Value> before, boolean done) {
         Args words = effective(command);
         state.keyspace().clear();
         while (state.keyspace().reclaim(RECLAIMED)) {
-            // Gives back what the last command needed.
+            // Frees the memory of the previous command.
         }
         state.keyspace().timeOfLoading(System.currentTimeMillis());
         for (Value value : before) {
@@ -56,7 +56,8 @@ final class CrossGroupRewrite implements AutoCloseable {
         }
         String problem = run(state, words);
         if (!problem.isEmpty() && !done) {
-            throw new UserError("the source's command '" + command.text(0) + "' cannot be run here: " + problem);
+            throw new UserError(
+                    "the source's command '" + command.text(0) + "' cannot be run on the target: " + problem);
         }
         List<Change> changes = new ArrayList<>();
         for (Value value : before) {
@@ -69,7 +70,7 @@ final class CrossGroupRewrite implements AutoCloseable {
         return changes;
     }
 
-    /** The source has run it with success, so its conditions held; they may not hold here, when it is done again. */
+    /** Drops the command's conditions. They held on the source, but may not hold when it is repeated here. */
     private static Args effective(Args command) {
         return switch (command.text(0).toUpperCase(Locale.ROOT)) {
             case "RENAMENX" -> Args.of(MigrationTarget.word("RENAME"), command.copy(1), command.copy(2));
@@ -79,7 +80,7 @@ final class CrossGroupRewrite implements AutoCloseable {
         };
     }
 
-    /** COPY source destination DB index: of its keys only the destination changes. */
+    /** Returns the database that changes. With COPY source destination DB index, only the destination does. */
     private static int into(Args command, int database) {
         return command.is(0, "COPY") && command.count() > 4 && command.is(3, "DB") ? (int) command.number(4)
                 : command.is(0, "COPY") && command.count() > 5 ? (int) command.number(5) : database;
@@ -91,11 +92,11 @@ final class CrossGroupRewrite implements AutoCloseable {
             MigrationTarget.word("ABSTTL")};
     }
 
-    /** Returns its error, or nothing. */
+    /** Runs a command, and returns its error or an empty string. */
     static String run(ReplicaState state, Args words) {
         Command command = Commands.TABLE.find(words);
         if (command == null) {
-            return "it is not known";
+            return "unknown command";
         }
         RespWriter reply = new RespWriter(256);
         command.run(Commands.call(state, words, reply));

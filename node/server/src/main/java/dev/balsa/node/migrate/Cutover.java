@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Ends a migration: the source's writers are held up, its last write is taken over, and the cluster takes writes. If
- * anything fails before that, nothing has changed. Used by one thread.
+ * Completes a migration: pauses the source's writers, waits until the target has applied the last write, fences the
+ * source, and enables writes on the target. A failure before the last step changes nothing. Used by one thread.
  */
 public final class Cutover {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 5_000;
     private static final int LOOK_MILLIS = 2;
-    /** More than there can be: the old master refuses writes of clients that have not moved. */
+    /** An unattainable number of replicas, so that the old master rejects writes from clients that have not moved. */
     private static final String NEVER = "1000000";
     private static final String FENCE = "min-replicas-to-write";
 
@@ -44,9 +44,9 @@ public final class Cutover {
     /**
      * One master of the source.
      *
-     * @param name what the target calls its stream
-     * @param fence how many replicas it wanted for a write
-     * @param lag its min-replicas-max-lag
+     * @param name the target's name for its stream
+     * @param fence its original min-replicas-to-write
+     * @param lag its original min-replicas-max-lag
      */
     private record Side(SourceMaster master, RespClient client, MigrationTarget target, String name, String fence,
             String lag) {
@@ -89,7 +89,7 @@ public final class Cutover {
             }
             fence(sides, since);
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
-            out.accept(target + " takes writes now, after " + millis + " ms without; " + source
+            out.accept(target + " accepts writes now, after a pause of " + millis + " ms; " + source
                     + " refuses them (min-replicas-to-write)");
         } finally {
             for (Side side : sides) {
@@ -101,13 +101,13 @@ public final class Cutover {
         }
     }
 
-    /** Some groups take writes already: the others have all that there was, and are to do so, too. */
+    /** Completes an interrupted cutover. Some groups already accept writes, and the others have all data. */
     private void goOn(List<Side> sides) throws IOException {
         if (!target.isFollowing() || !sides.stream().allMatch(side -> side.fence().equals(NEVER))) {
-            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
+            throw new UserError(target + " has no migration in progress: start one with 'balsa migrate'");
         }
         target.end();
-        out.accept(target + " takes writes now");
+        out.accept(target + " accepts writes now");
     }
 
     private static String setting(SourceMaster master, RespClient client, String name) throws IOException {
@@ -121,7 +121,7 @@ public final class Cutover {
                 && items.get(1) instanceof RespReply.Bulk value ? value.text() : "0";
     }
 
-    /** A fence at a replica would stop no writer. */
+    /** Fencing a replica would not stop any writer. */
     private static void requirePrimary(Side side) throws IOException {
         String info = ((RespReply.Bulk) side.ask("INFO", "replication")).text();
         if (!field(info, "role").equals("master")) {
@@ -132,7 +132,7 @@ public final class Cutover {
         String probed = probe(side);
         if (probed.startsWith("NOPERM")) {
             throw new UserError(side.master().address().refusal(probed).getMessage()
-                    + ": DEL of a key that does not exist proves the fence. Nothing has changed");
+                    + ": the fence is tested with a DEL of a nonexistent key. Nothing has changed");
         }
     }
 
@@ -155,7 +155,7 @@ public final class Cutover {
         }
     }
 
-    /** The source takes no writes before the target does: a client that has not moved yet would lose them. */
+    /** Fences the source before the target accepts writes. Otherwise clients that have not moved would lose writes. */
     private void fence(List<Side> sides, long since) throws IOException, InterruptedException {
         try {
             for (Side side : sides) {
@@ -169,14 +169,14 @@ public final class Cutover {
                     throw new UserError(side.master().address() + " does not refuse writes in spite of " + FENCE
                             + ". Nothing has changed");
                 }
-                // The pause may have ended before the fence stood.
+                // The pause may have ended before the fence took effect.
                 await(side, since);
             }
             target.end(sides.getFirst().name());
         } catch (IOException | InterruptedException | RuntimeException e) {
             if (target.where().id().isEmpty()) {
-                throw new UserError(target + " takes writes by a part of its groups, and " + source
-                        + " refuses them: give the same command again. " + e.getMessage());
+                throw new UserError(target + " accepts writes in only some of its groups, and " + source
+                        + " refuses them: run the same command again. " + e.getMessage());
             }
             for (Side side : sides) {
                 side.ask("CONFIG", "SET", FENCE, side.fence());
@@ -186,12 +186,12 @@ public final class Cutover {
         }
     }
 
-    /** Waits until the target has the master's last write. */
+    /** Waits until the target has applied the master's last write. */
     private void await(Side side, long since) throws IOException, InterruptedException {
         String info = ((RespReply.Bulk) side.ask("INFO", "replication")).text();
         if (!side.master().name(field(info, "master_replid")).equals(side.name())) {
             throw new UserError(target + " does not follow " + side.master().address()
-                    + ", or has no more than a part of its copy yet");
+                    + ", or has not finished the initial copy");
         }
         long last = Long.parseLong(field(info, "master_repl_offset"));
         while (side.target().where().offset() < last) {

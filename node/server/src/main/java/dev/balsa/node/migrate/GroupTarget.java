@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group that takes data over. It knows how far it is, so everything may be said to it again whose outcome is unknown.
- * Used by one thread.
+ * A connection to one target group of a migration. The group tracks its own offset, so any request with an unknown
+ * outcome can be resent safely. Used by one thread.
  */
 final class GroupTarget implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -36,13 +36,13 @@ final class GroupTarget implements AutoCloseable {
     private @Nullable RespClient client;
     private boolean reached;
     private final ArrayDeque<byte[][]> unanswered = new ArrayDeque<>();
-    /** How many of them have left over this connection. */
+    /** The number of unanswered requests that have been sent on the current connection. */
     private int sent;
 
     /**
-     * @param address of any node
-     * @param key one of the group's
-     * @param mine whether a stream of this name is meant by {@link #where}
+     * @param address the address of any node
+     * @param key a key that belongs to the group
+     * @param mine selects the stream that {@link #where} reports, by name
      */
     GroupTarget(String address, ConnectOptions access, String key, Predicate<String> mine) {
         this.mine = mine;
@@ -51,12 +51,14 @@ final class GroupTarget implements AutoCloseable {
         this.key = key;
     }
 
-    /** All that it follows, nothing as one without an id. */
+    /** Returns all streams that the group follows, or a single position with an empty ID if there are none. */
     List<MigrationTarget.Position> streams() throws IOException {
         return follow("WHERE");
     }
 
-    /** Where it stands in the stream that is meant. If it follows others, that is worth no more than a part. */
+    /**
+     * Returns the position in the selected stream. A group that follows only other streams counts as a partial copy.
+     */
     MigrationTarget.Position where() throws IOException {
         List<MigrationTarget.Position> all = streams();
         return all.stream()
@@ -64,20 +66,20 @@ final class GroupTarget implements AutoCloseable {
                 .findFirst().orElse(new MigrationTarget.Position(MigrationTarget.PART, 0, 0));
     }
 
-    /** Empties it and follows {@code id} from 0 on. */
+    /** Empties the group and makes it follow {@code id} from offset 0. */
     MigrationTarget.Position begin(String id) throws IOException {
         String before = streams().getFirst().id();
         return follow("BEGIN", before.isEmpty() ? "-" : before, id).getFirst();
     }
 
-    /** It has what it has, under other ids and offsets. */
+    /** Replaces the group's stream IDs and offsets, and keeps its data. */
     void move(String id, long offset, Map<String, Long> streams) throws IOException {
         List<String> words = new ArrayList<>(List.of("MOVE", id, Long.toString(offset)));
         streams.forEach((name, place) -> words.addAll(List.of(name, Long.toString(place))));
         var _ = follow(words.toArray(String[]::new));
     }
 
-    /** Clients may write from now on. */
+    /** Ends the migration for this group, which enables client writes. */
     MigrationTarget.Position end(String id) throws IOException {
         return follow("END", id).getFirst();
     }
@@ -93,7 +95,7 @@ final class GroupTarget implements AutoCloseable {
         return streams;
     }
 
-    /** Has it take changes, soon: the next ones need not wait for that. */
+    /** Sends changes without waiting for the reply (pipelined). */
     void apply(String id, long from, List<byte[]> changes) throws IOException {
         byte[][] words = InternalCommand.APPLY.array(word(key), id, from, changes);
         if (unanswered.size() == IN_FLIGHT_MAX) {
@@ -109,7 +111,7 @@ final class GroupTarget implements AutoCloseable {
         });
     }
 
-    /** Returns when it has taken all changes. */
+    /** Blocks until the group has applied all changes. */
     void awaitApplied() throws IOException {
         while (!unanswered.isEmpty()) {
             until(this::readReply);
@@ -124,7 +126,7 @@ final class GroupTarget implements AutoCloseable {
         }
     }
 
-    /** A value as the source's commands see it, and its deadline. */
+    /** Returns the DUMP payload and expiry time of a key, as the source's commands see it. */
     byte[][] value(int database, byte[] name) throws IOException {
         RespReply reply = ask(InternalCommand.FOLLOW.array(name, "VALUE", database));
         List<RespReply> parts = ((RespReply.Array) reply).items();
@@ -132,12 +134,12 @@ final class GroupTarget implements AutoCloseable {
                 ? new byte[][] {payload, word(Long.toString(((RespReply.Int) parts.get(1)).value()))} : new byte[0][];
     }
 
-    /** A reply that is no error; what passes is waited for. */
+    /** Sends a command and returns its reply. Transient errors are retried, and other errors are thrown. */
     RespReply ask(String... words) throws IOException {
         return ask(RespClient.words(words));
     }
 
-    /** Has it run commands, which may happen twice; their replies are no errors. */
+    /** Runs commands, which may be executed twice, and returns their replies. Errors are retried or thrown. */
     List<RespReply> all(List<byte[][]> commands) throws IOException {
         awaitApplied();
         List<RespReply> replies = new ArrayList<>();
@@ -165,12 +167,12 @@ final class GroupTarget implements AutoCloseable {
         return Objects.requireNonNull(reply[0]);
     }
 
-    /** Something that may be done again. */
+    /** An idempotent operation. */
     private interface Step {
         void run() throws IOException;
     }
 
-    /** Does it until it is done, over other connections if need be. */
+    /** Retries a step until it succeeds or times out, reconnecting as needed. */
     private void until(Step step) throws IOException {
         long since = System.nanoTime();
         while (true) {
@@ -190,7 +192,7 @@ final class GroupTarget implements AutoCloseable {
         }
     }
 
-    /** @throws IOException if the error passes */
+    /** @throws IOException if the reply is a transient error */
     private RespReply good(RespReply reply) throws IOException {
         if (!(reply instanceof RespReply.Error(String line))) {
             return reply;
@@ -201,7 +203,7 @@ final class GroupTarget implements AutoCloseable {
             throw new MigrationTarget.LeftException();
         }
         if (!PASSING.contains(line.split(" ", 2)[0])) {
-            throw new UserError(address + " says: " + line);
+            throw new UserError(address + " replied: " + line);
         }
         throw new IOException(line);
     }
@@ -221,7 +223,7 @@ final class GroupTarget implements AutoCloseable {
             open = RespClient.open(address, access, TIMEOUT_MILLIS);
             client = open;
             reached = true;
-            // What it has taken of these it passes over.
+            // Resends these. The group skips the changes that it has already applied.
             for (byte[][] words : unanswered) {
                 open.send(words);
                 sent++;

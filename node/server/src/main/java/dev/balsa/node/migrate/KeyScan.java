@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Goes through the keys of all databases of one server of the source. Used by one thread. */
+/** Scans the keys of all databases of one source server. Used by one thread. */
 final class KeyScan {
     private static final String KEYS_AT_ONCE = "500";
     private static final Pattern DATABASE = Pattern.compile("(?m)^db([0-9]+):keys=([0-9]+)");
@@ -52,7 +52,11 @@ final class KeyScan {
         }
     }
 
-    /** Sends a command for each key, and returns the replies. @throws UserError if one is an error */
+    /**
+     * Sends a command for each key, and returns the replies.
+     *
+     * @throws UserError if a reply is an error
+     */
     static List<RespReply> each(SourceAddress source, RespClient client, String command, List<byte[]> keys)
             throws IOException {
         client.send(keys.stream().map(key -> new byte[][] {MigrationTarget.word(command), key}).toList());
@@ -63,7 +67,7 @@ final class KeyScan {
         return replies;
     }
 
-    /** Whether the server knows a command with a key, and allows it. */
+    /** Returns whether the server supports and permits a command on this key. */
     static boolean allows(RespClient client, String command, byte[] key) throws IOException {
         client.send(MigrationTarget.word(command), key);
         return !(client.receive() instanceof RespReply.Error);

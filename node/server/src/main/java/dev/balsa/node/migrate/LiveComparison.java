@@ -25,17 +25,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /*
- *     source    copy at X ------ changes -----> Y ---> Z     run here, against the copy
- *     group 0   ---------------- copy at Y                   each knows where it stands in the source's stream, and is
- *     group 1   ----------------------- copy at Z            compared with what the source had in its slots there
+ *     source    copy at X ------ changes -----> Y ---> Z     replayed locally on the copy
+ *     group 0   ---------------- copy at Y                   each group records its offset in the source's stream,
+ *     group 1   ----------------------- copy at Z            and is compared with the source's slots at that offset
  */
 
-/** Compares a running Redis with the cluster that follows it, value by value, while both go on. Single use. */
+/** Compares a running Redis with the cluster that follows it, value by value, without pausing either. Single use. */
 public final class LiveComparison {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int LOOK_MILLIS = 100;
     private static final int BUFFER_BYTES = 256 << 10;
-    /** Nothing is due, and of deadlines only counts whether there is one. */
+    /** The time for an approximate comparison: nothing expires, and only the presence of a TTL is compared. */
     private static final long ROUGH = 0;
     private static final String PLACES = "balsa-sources";
 
@@ -45,7 +45,7 @@ public final class LiveComparison {
     private final Path directory;
     private final Consumer<String> out;
 
-    /** @param directory empty; has room for both copies */
+    /** @param directory an empty directory with free space for both copies */
     public LiveComparison(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
             Consumer<String> out) {
         this.source = source;
@@ -56,10 +56,10 @@ public final class LiveComparison {
     }
 
     /**
-     * What one master has and does.
+     * The data and the stream of one master.
      *
-     * @param name of its stream, at the target
-     * @param files its copy, and changes behind it
+     * @param name the target's name for its stream
+     * @param files the directory with its copy and the subsequent changes
      */
     private record Side(SourceMaster master, SourceStream stream, String name, Path files) {}
 
@@ -79,7 +79,7 @@ public final class LiveComparison {
                 var _ = link.follow("", 0);
                 link.copy(targets, _ -> {});
             }
-            // What is due by now is left out of both: one of them may have removed it already.
+            // Keys that have expired by now are omitted on both sides, because one may have removed them already.
             return compare(sides, targets, masters.sendsAbsoluteTimes() ? System.currentTimeMillis() : ROUGH);
         } finally {
             sides.forEach(side -> side.stream().close());
@@ -92,13 +92,13 @@ public final class LiveComparison {
             id = mine.where().id();
         }
         if (id.isEmpty()) {
-            throw new UserError(target + " follows nothing: 'balsa migrate' begins it");
+            throw new UserError(target + " has no migration in progress: start one with 'balsa migrate'");
         }
         SourceStream stream = new SourceStream(master.address(), access, "", 0);
         try {
             if (!master.name(stream.answer().id()).equals(id)) {
                 throw new UserError(target + " does not follow " + master.address()
-                        + ", or has no more than a part of its copy yet");
+                        + ", or has not finished the initial copy");
             }
             stream.link().copy(files.resolve("data.rdb"), _ -> {});
             Files.writeString(files.resolve("appendonly.aof.manifest"),
@@ -168,11 +168,11 @@ public final class LiveComparison {
         for (MigrationTarget.Group group : target.groups()) {
             long offset = heard.offset(group.id(), side.name());
             if (offset < 0) {
-                throw new UserError(target + " follows " + side.master().address() + " no longer");
+                throw new UserError(target + " no longer follows " + side.master().address());
             }
             BitSet slots = slotsByOffset.computeIfAbsent(offset, _ -> new BitSet());
             slots.or(group.slots());
-            // The target's copy has the functions of its first group.
+            // The target's copy has the functions of the group that is listed first.
             if (side.master().suppliesFunctions() && group.equals(target.groups().getFirst())) {
                 slots.set(KeyDigest.LIBRARY);
             }
@@ -209,7 +209,9 @@ public final class LiveComparison {
         }
     }
 
-    /** Hears where the groups of a copy stand in the source's streams: {@code 0 id offset database id ...,1 id ...}. */
+    /**
+     * Reads each group's position in the source's streams from a copy: {@code 0 id offset database id ...,1 id ...}.
+     */
     private static final class PositionListener implements RedisData.Listener {
         private final Consumer<String> out;
         private String places = "";
@@ -218,7 +220,7 @@ public final class LiveComparison {
             this.out = out;
         }
 
-        /** Of a group, in a stream; -1: it does not follow that. */
+        /** Returns a group's offset in a stream, or -1 if the group does not follow it. */
         long offset(int group, String name) {
             for (String place : places.split(",", -1)) {
                 String[] words = place.split(" ", -1);

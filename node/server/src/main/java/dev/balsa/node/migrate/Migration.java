@@ -15,21 +15,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- *     master --- link ---> spool ---> changes ---> target             where the target stands it knows itself:
- *     master --- link ---> spool ---> changes -----/                   after any break it goes on from there
+ *     master --- link ---> spool ---> changes ---> target             the target stores its own offsets, so the
+ *     master --- link ---> spool ---> changes -----/                   migration resumes there after any failure
  *            \-- copies -> files ---> load --------/
  */
 
-/**
- * Follows a running Redis, of one master or several, and has a cluster take everything that it does. Used by one
- * thread.
- */
+/** Replicates a running Redis, with one or more masters, into a Balsa cluster. Used by one thread. */
 public final class Migration {
     private static final int AGAIN_MILLIS = 1_000;
     private static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long BACKOFF_MAX_MILLIS = 60_000;
 
-    /** Each copy makes the source fork, so a cause that persists must not be retried for ever. */
+    /** Each copy makes the source fork, so a persistent failure must not be retried forever. */
     private static final int FAILED_COPIES_MAX = 5;
 
     private final SourceAddress source;
@@ -38,7 +35,7 @@ public final class Migration {
     private final Path directory;
     private final boolean replace;
     private final Consumer<String> out;
-    /** By the slots of the masters whose changes they take. */
+    /** The appliers, keyed by the slots of their masters. */
     private final Map<String, StreamApplier> takers = new LinkedHashMap<>();
     private long toldNanos;
     private boolean reached;
@@ -46,10 +43,10 @@ public final class Migration {
     private int failedCopies;
 
     /**
-     * @param source any of its nodes, if it is a cluster
-     * @param directory for what comes faster than the target takes it
-     * @param replace whether keys of the target may go
-     * @param out takes lines for people
+     * @param source the source, or any of its nodes if it is a cluster
+     * @param directory buffers the data that arrives faster than the target applies it
+     * @param replace whether the target's existing keys may be deleted
+     * @param out receives progress messages
      */
     public Migration(SourceAddress source, ConnectOptions access, MigrationTarget target, Path directory,
             boolean replace,
@@ -62,7 +59,7 @@ public final class Migration {
         this.out = out;
     }
 
-    /** Returns when the target follows no longer: it was finished, or given up. */
+    /** Runs until the migration is finished or aborted. */
     public void run() throws IOException, InterruptedException {
         check();
         try (SourceMasters masters = new SourceMasters(source, access)) {
@@ -79,37 +76,39 @@ public final class Migration {
                         throw new UserError(failedCopies + " copies in a row have failed, the last with: "
                                 + e.getMessage() + ". See the log of the source, or use --by scan");
                     }
-                    // A partial resynchronization costs the source nothing, and its backlog does not wait.
+                    // A partial resynchronization is cheap for the source, and its backlog is limited, so retry soon.
                     pauseMillis = Math.min(2 * pauseMillis, failedCopies > 0 ? BACKOFF_MAX_MILLIS : 4 * AGAIN_MILLIS);
                     out.accept("broken     " + e.getMessage() + "; retry in " + pauseMillis / 1000 + " s");
                 }
                 Thread.sleep(pauseMillis);
             }
         } catch (MigrationTarget.LeftException e) {
-            out.accept("done       " + target + " follows " + source + " no longer");
+            out.accept("done       " + target + " no longer follows " + source);
         } catch (SourceMasters.SlotsMovedException e) {
             stop();
             target.spoil();
-            throw new UserError("slots have moved from master to master at the source, and what was done in which "
-                    + "order is not known: give the same command again when no more move. It begins with a new copy");
+            throw new UserError("slots have moved between the masters of the source, so the order of changes is"
+                    + " unknown: run the same command again when resharding has finished. It starts with a new full"
+                    + " copy");
         } finally {
             stop();
         }
     }
 
-    /** Before anything is changed. */
+    /** Runs the checks that precede any change. */
     private void check() throws IOException {
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-            throw new UserError(directory + " is no directory to write to: name another one with --spool");
+            throw new UserError(directory + " is not a writable directory: specify another one with --spool");
         }
         String keys = target.info("keyspace");
         if (!replace && target.where().id().isEmpty() && keys.contains("keys=")) {
-            throw new UserError(target + " has keys already, which would all go: say --replace if they may");
+            throw new UserError(target + " already has keys, and the migration would delete all of them: pass"
+                    + " --replace to allow that");
         }
         new Preflight(source, access, target, out).run(false, false);
     }
 
-    /** Follows every master that is not followed yet, or no more. */
+    /** Starts or resumes replication from every master that is not being followed. */
     private void reconcile(SourceMasters all) throws IOException, InterruptedException {
         List<SourceMaster> masters = all.ask();
         if (!takers.isEmpty() && !masters.stream().map(SourceMaster::slots).toList().containsAll(takers.keySet())) {
@@ -125,7 +124,7 @@ public final class Migration {
                     return;
                 }
             } catch (IOException e) {
-                // The others are followed all the same: what they keep for us is not much.
+                // Continues with the other masters, because their backlogs are small.
                 broken = new IOException(master.address() + ": " + e.getMessage(), e);
             }
         }
@@ -148,7 +147,7 @@ public final class Migration {
         }
     }
 
-    /** Goes on where the target stands. If that cannot be, returns what begins with a copy. */
+    /** Resumes at the target's offset and returns null or, if that is impossible, returns a stream with a full copy. */
     private @Nullable SourceStream follow(SourceMaster master) throws IOException {
         MigrationTarget.Position at;
         SourceStream stream;
@@ -165,7 +164,7 @@ public final class Migration {
             return stream;
         }
         out.accept("following  " + (master.isAlone() ? "" : master.address() + " ") + "from " + stream.answer().offset()
-                + " on, where " + target + " stands");
+                + " on, the current offset of " + target);
         stream.read(directory);
         take(master, stream, at);
         return null;
@@ -174,7 +173,7 @@ public final class Migration {
     private void take(SourceMaster master, SourceStream stream, MigrationTarget.Position at) throws IOException {
         MigrationTarget mine = target.of(master);
         try {
-            // After a failover of the source the stream has another name.
+            // After a failover of the source, the stream has a new replication ID.
             String name = master.name(stream.answer().id());
             if (!name.equals(at.id())) {
                 mine.rename(at.id(), name);
@@ -189,7 +188,7 @@ public final class Migration {
         }
     }
 
-    /** One master sends a copy and the others can: all of them begin anew. */
+    /** If one master needs a full resynchronization, all masters are copied again. */
     private void copy(SourceMasters all, List<SourceMaster> masters, SourceMaster first, SourceStream stream)
             throws IOException, InterruptedException {
         stop();
@@ -208,7 +207,7 @@ public final class Migration {
                 }
                 Path file = Files.createTempFile(directory, "copy-", ".rdb");
                 loads.add(new CopyLoad(file, master.suppliesFunctions(), out));
-                out.accept("copy       begins; " + master.address() + " writes it");
+                out.accept("copy       started; waiting for " + master.address() + " to write it");
                 SourceLink link = one.link();
                 Progress progress = new Progress();
                 link.copy(file, bytes -> report("copy       " + progress.of(bytes, link.copyBytes(), "bytes")));

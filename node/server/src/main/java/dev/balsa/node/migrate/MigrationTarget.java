@@ -22,14 +22,14 @@ import java.util.function.Predicate;
 
 /*
  *     source    SET {a}1   SET {b}1   SET {a}2   SET {c}1
- *     group 0   ---------------------------------->            each group stands somewhere in the source's stream:
- *     group 1   ------------>                                  who goes on begins where the last one is, and the
- *     group 2   ----------------------->                       others pass over what they have
+ *     group 0   ---------------------------------->            each group has its own offset in the source's stream:
+ *     group 1   ------------>                                  replication resumes at the lowest one, and the other
+ *     group 2   ----------------------->                       groups skip the changes that they already have
  */
 
-/** The cluster that takes the data over, group by group. Used by one thread. */
+/** The target cluster of a migration, addressed group by group. Used by one thread. */
 public final class MigrationTarget implements AutoCloseable {
-    /** What a group follows while it has no more than a part of a copy begins so. */
+    /** The prefix of the stream ID while a group has only a partial copy. */
     static final String PART = "copy-";
 
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -45,35 +45,35 @@ public final class MigrationTarget implements AutoCloseable {
         this(address, access, _ -> true);
     }
 
-    /** @param mine whether a stream of this name is what it is asked for */
+    /** @param mine selects the stream that this instance reports, by name */
     private MigrationTarget(String address, ConnectOptions access, Predicate<String> mine) {
         this.address = address;
         this.access = access;
         this.mine = mine;
     }
 
-    /** The same cluster, as it follows one master of a source; to be closed, too. */
+    /** Returns a view of the same cluster for the stream of one master. The caller must close it. */
     MigrationTarget of(SourceMaster master) {
         return new MigrationTarget(address, access, master::has);
     }
 
     /**
-     * Where it stands.
+     * A position in a source's stream.
      *
-     * @param id what it follows; empty: nothing
-     * @param database that was selected last
+     * @param id the stream that is followed; empty if there is none
+     * @param database the last selected database
      */
     public record Position(String id, long offset, int database) {}
 
-    /** One of its groups. */
+    /** One group of the target. */
     record Group(int id, BitSet slots, GroupTarget target) {}
 
-    /** It follows nothing any more, or something else: who brought changes is done. */
+    /** Thrown when the target no longer follows this stream, which ends the migration process. */
     static final class LeftException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** {@code host:port}. */
+    /** Returns {@code host:port}. */
     @Override
     public String toString() {
         return address;
@@ -83,7 +83,7 @@ public final class MigrationTarget implements AutoCloseable {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Those that have slots; none come or go while they follow. */
+    /** Returns the groups that have slots. They do not change during a migration. */
     List<Group> groups() throws IOException {
         if (groups.isEmpty()) {
             try (RespClient client = RespClient.open(address, access, TIMEOUT_MILLIS)) {
@@ -110,12 +110,12 @@ public final class MigrationTarget implements AutoCloseable {
         return groups().getFirst().target();
     }
 
-    /** Something that a group is asked. */
+    /** A request to one group. */
     private interface Question<T> {
         T ask(GroupTarget group) throws IOException;
     }
 
-    /** Asks all groups at once: writers wait while a migration ends. */
+    /** Queries all groups in parallel, because writers are paused during a cutover. */
     private <T> List<T> each(Question<T> question) throws IOException {
         if (groups().size() == 1) {
             return List.of(question.ask(any()));
@@ -139,7 +139,7 @@ public final class MigrationTarget implements AutoCloseable {
         return answers;
     }
 
-    /** Where it stands with all its groups: where the last one is. */
+    /** Returns the position of the group that is furthest behind. */
     public Position where() throws IOException {
         List<Position> all = each(GroupTarget::where);
         Position least = all.getFirst();
@@ -156,21 +156,21 @@ public final class MigrationTarget implements AutoCloseable {
         return least;
     }
 
-    /** Empties it and follows {@code id} from 0 on. */
+    /** Empties the target and makes it follow {@code id} from offset 0. */
     void begin(String id) throws IOException {
         for (Group group : groups()) {
             var _ = group.target().begin(id);
         }
     }
 
-    /** All groups have the whole copy: they are where the source's streams go on, each by its name. */
+    /** Marks the copy as complete, and sets all groups to the offsets at which the named streams continue. */
     void copied(String id, long place, Map<String, Long> streams) throws IOException {
         for (Group group : groups()) {
             group.target().move(id, place, streams);
         }
     }
 
-    /** What it has is no more than a part of a copy, whatever it follows. */
+    /** Marks the data as a partial copy, which forces a new full copy. */
     void spoil() throws IOException {
         for (Group group : groups()) {
             Position first = group.target().streams().getFirst();
@@ -178,7 +178,7 @@ public final class MigrationTarget implements AutoCloseable {
         }
     }
 
-    /** What it follows has another name now. */
+    /** Renames the stream that the target follows. */
     void rename(String id, String newId) throws IOException {
         for (Group group : groups()) {
             Position at = group.target().where();
@@ -188,31 +188,31 @@ public final class MigrationTarget implements AutoCloseable {
         }
     }
 
-    /** Whether any of its groups follows something. */
+    /** Returns whether any group follows a source. */
     public boolean isFollowing() throws IOException {
         return each(GroupTarget::streams).stream().anyMatch(all -> !all.getFirst().id().isEmpty());
     }
 
-    /** Clients may write from now on, whatever it follows. */
+    /** Ends the migration and enables client writes, whichever stream the target follows. */
     public void end() throws IOException {
         var _ = each(group -> group.end(group.streams().getFirst().id()));
     }
 
-    /** Clients may write from now on, if it follows that. */
+    /** Ends the migration and enables client writes, if the target follows this stream. */
     void end(String id) throws IOException {
         if (!each(group -> group.end(id)).stream().allMatch(at -> at.id().isEmpty())) {
-            throw new UserError(this + " follows another stream by now: once more, please");
+            throw new UserError(this + " has switched to another stream: try again");
         }
     }
 
-    /** Returns when it has taken all changes. */
+    /** Blocks until the target has applied all changes. */
     void awaitApplied() throws IOException {
         for (Group group : groups()) {
             group.target().awaitApplied();
         }
     }
 
-    /** A connection by which it can be followed itself. */
+    /** Opens a replication link to the target itself. */
     SourceLink link() throws IOException {
         int colon = address.lastIndexOf(':');
         return new SourceLink(new SourceAddress(address.substring(0, colon),
@@ -224,22 +224,22 @@ public final class MigrationTarget implements AutoCloseable {
                 && items.get(1) instanceof RespReply.Bulk count ? Integer.parseInt(count.text()) : DATABASES;
     }
 
-    /** Whether one of its nodes is below a cluster level. */
+    /** Returns whether any node is below this cluster version. */
     boolean isBelowLevel(int level) throws IOException {
         return !ClusterVersions.below(ClusterReport.ask(address, access), level).isEmpty();
     }
 
-    /** A section of INFO. */
+    /** Returns a section of INFO. */
     String info(String section) throws IOException {
         return ((RespReply.Bulk) ask("INFO", section)).text();
     }
 
-    /** A reply that is no error; what passes is waited for. */
+    /** Sends a command and returns its reply. Transient errors are retried, and other errors are thrown. */
     public RespReply ask(String... words) throws IOException {
         return any().ask(words);
     }
 
-    /** Has it run commands, which may happen twice; their replies are no errors. */
+    /** Runs commands, which may be executed twice, and returns their replies. Errors are retried or thrown. */
     List<RespReply> all(List<byte[][]> commands) throws IOException {
         return any().all(commands);
     }

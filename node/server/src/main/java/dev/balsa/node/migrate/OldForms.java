@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * Before version 7, Redis tells its replicas how long a key is to live, and from 7 on until when. What waits for the
- * target must say until when. Functions.
+ * Redis replicates relative TTLs before version 7, and absolute expiry times since. Commands may wait in the spool, so
+ * relative times are converted to absolute ones. Stateless.
  */
 final class OldForms {
     private static final long SECOND = 1_000;
@@ -16,10 +16,10 @@ final class OldForms {
     private OldForms() {}
 
     /**
-     * The command with moments in the place of spans.
+     * Returns the command with absolute times in place of relative ones.
      *
-     * @param name of the command, in capitals
-     * @param came when it came from the source, in milliseconds since 1970
+     * @param name the command name, in upper case
+     * @param came the time at which it arrived from the source, in milliseconds since the epoch
      */
     static Args dated(String name, Args command, LongSupplier came) {
         return switch (name) {
@@ -46,7 +46,7 @@ final class OldForms {
         return Args.of(words.toArray(byte[][]::new));
     }
 
-    /** EX or PX and a number, somewhere behind the key and the value. */
+    /** Converts an EX or PX option, which follows the key and the value. */
     private static Args option(Args command, int from, LongSupplier came) {
         for (int i = from; i + 1 < command.count(); i++) {
             if (command.is(i, "EX") || command.is(i, "PX")) {

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Tests versions, rights and formats before a migration changes anything. Single use, by one thread. */
+/** Checks versions, ACL permissions and formats before a migration changes anything. Single use, by one thread. */
 public final class Preflight {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final long SCRATCH_BYTES = 16L << 30;
@@ -72,12 +72,12 @@ public final class Preflight {
         }
         if (server.matches("(redis (8[.]([2-9]|[1-9][0-9])|9|[1-9][0-9])|valkey (9|[1-9][0-9]))[.].*")
                 && target.isBelowLevel(ClusterVersion.REDIS_8)) {
-            throw new UserError(server + " needs cluster level " + ClusterVersion.REDIS_8 + " at " + target
-                    + ": run 'balsa cluster level " + ClusterVersion.REDIS_8 + "'");
+            throw new UserError(server + " needs cluster version " + ClusterVersion.REDIS_8 + " at " + target
+                    + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 
-    /** The wrong number of arguments would hide a missing right, so the offset is malformed instead. */
+    /** A wrong number of arguments would hide a missing permission, so the offset is malformed instead. */
     private static void checkReplication(SourceAddress master, RespClient client) throws IOException {
         var _ = master.ask(client, "PING");
         client.send(RespClient.words("PSYNC", "?", "check"));
@@ -112,7 +112,7 @@ public final class Preflight {
             if (byScan) {
                 var _ = KeyScan.each(master, client, "PTTL", page.subList(0, 1));
             }
-            // Without the right to TYPE, each value is a sample.
+            // Without permission for TYPE, every value is tested.
             List<RespReply> kinds = KeyScan.allows(client, "TYPE", page.getFirst())
                     ? KeyScan.each(master, client, "TYPE", page) : List.of();
             for (int i = 0; i < page.size(); i++) {

@@ -1,6 +1,6 @@
 package dev.balsa.node.migrate;
 
-/** Describes how far a task is that began when this was created. Immutable. */
+/** Formats the progress of a task that started when this object was created. Immutable. */
 final class Progress {
     private final long startNanos = System.nanoTime();
 

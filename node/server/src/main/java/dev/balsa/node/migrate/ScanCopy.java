@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 
 /*
  *     pass 1     all keys                        SCAN, DUMP, PTTL  -->  RESTORE
- *     pass 2     what has changed since
- *     ...        until a whole pass finds nothing: nobody writes to the source any more
+ *     pass 2     the keys that have changed since
+ *     ...        until a whole pass finds no change, which means that the writers have stopped
  */
 
 /**
- * Copies a source that lets nobody follow it, again and again, until it changes no more. The cluster may have any
- * number of groups. Single use, by one thread.
+ * Copies a source that does not allow PSYNC, in repeated passes until it stops changing. The target may have any number
+ * of groups. Single use, by one thread.
  */
 public final class ScanCopy {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -39,7 +39,7 @@ public final class ScanCopy {
     private long changedKeys;
     private byte[] functions = {};
 
-    /** @param replace whether keys of the target may go */
+    /** @param replace whether the target's existing keys may be deleted */
     public ScanCopy(SourceAddress source, ConnectOptions access, MigrationTarget target, boolean replace,
             Consumer<String> out) {
         this.source = source;
@@ -49,14 +49,15 @@ public final class ScanCopy {
         this.out = out;
     }
 
-    /** Returns when both are the same and the source has not changed for a whole pass. */
+    /** Returns when the target matches the source and the source has not changed for a whole pass. */
     public void run() throws IOException, InterruptedException {
         if (target.isFollowing()) {
-            throw new UserError(target + " follows another server: 'balsa migrate abort' ends that");
+            throw new UserError(target + " has another migration in progress: stop it with 'balsa migrate abort'");
         }
         boolean hasKeys = target.info("keyspace").contains("keys=");
         if (hasKeys && !replace) {
-            throw new UserError(target + " has keys already, which would all go: say --replace if they may");
+            throw new UserError(target + " already has keys, and the migration would delete all of them: pass"
+                    + " --replace to allow that");
         }
         new Preflight(source, access, target, out).run(true, true);
         if (hasKeys) {
@@ -75,7 +76,8 @@ public final class ScanCopy {
 
     private void copy(List<RespClient> masters) throws IOException {
         for (int number = 1; ; number++) {
-            // Numbers of passes begin anew when they are used up; no key is seen as late as that.
+            // Pass numbers wrap around. A key that was last seen that long ago has already been deleted from the
+            // target.
             int pass = (number - 1) % PASSES + 1;
             long changed = copyFunctions(masters.getFirst());
             keys = 0;
@@ -85,16 +87,16 @@ public final class ScanCopy {
             changed += dropGone(pass);
             out.accept("pass " + number + "     " + keys + " keys, " + changed + " had changed");
             if (changed == 0) {
-                out.accept("done       " + source + " has not changed for a whole pass: all is in " + target);
+                out.accept("done       " + source + " has not changed for a whole pass: all data is in " + target);
                 return;
             }
             if (number == 1) {
-                out.accept("           have the writers stop, or move them, when a pass finds little");
+                out.accept("           stop or move the writers when a pass finds few changes");
             }
         }
     }
 
-    /** Returns 1 if they have changed since the pass before, else 0. */
+    /** Copies the functions. Returns 1 if they have changed since the previous pass, or else 0. */
     private int copyFunctions(RespClient client) throws IOException {
         byte[] payload = KeyScan.functions(source, client);
         if (Arrays.equals(payload, functions)) {
@@ -147,7 +149,7 @@ public final class ScanCopy {
         return commands.size() - 1L;
     }
 
-    /** Deletes what the source has no longer. */
+    /** Deletes the keys that the source no longer has. */
     private long dropGone(int pass) throws IOException {
         long gone = 0;
         for (int index : KeyScan.sizes(target.info("keyspace")).keySet()) {
@@ -172,7 +174,7 @@ public final class ScanCopy {
         return gone;
     }
 
-    /** What died by itself meanwhile was no change. */
+    /** A key that has expired in the meantime does not count as a change. */
     private static long deleted(List<RespReply> replies) {
         return replies.stream().filter(reply -> reply instanceof RespReply.Int(long one) && one == 1).count();
     }

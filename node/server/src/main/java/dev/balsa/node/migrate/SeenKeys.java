@@ -3,12 +3,12 @@ package dev.balsa.node.migrate;
 import java.util.Arrays;
 
 /**
- * What a source had under each key when it was looked at last, by hashes: 25 bytes for each key. Two keys of a billion
- * would share one once in forty times. Used by one thread.
+ * Hashes of each source key and of its value at the last scan, 25 bytes per key. Among a billion keys, the probability
+ * of a collision is about 1 in 40. Used by one thread.
  */
 final class SeenKeys {
     private static final int FIRST_SLOTS = 1 << 12;
-    /** Clocks, and the way there and back, make a key's remaining time uncertain. */
+    /** The tolerance for expiry times, which clock skew and round trips make imprecise. */
     private static final long SAME_MILLIS = 2_000;
 
     private long[] names = new long[FIRST_SLOTS];
@@ -18,9 +18,9 @@ final class SeenKeys {
     private int size;
 
     /**
-     * Notes what there is now; returns whether that is news.
+     * Records a key's current state, and returns whether it is new or has changed.
      *
-     * @param deadline 0: none
+     * @param deadline the expiry time; 0 = none
      * @param pass 1 to 127
      */
     boolean isNew(long name, long value, long deadline, int pass) {
@@ -38,7 +38,7 @@ final class SeenKeys {
         return !same;
     }
 
-    /** Whether the key was there in this pass. */
+    /** Returns whether the key was seen in this pass. */
     boolean isThere(long name, int pass) {
         return passes[slot(name)] == pass;
     }

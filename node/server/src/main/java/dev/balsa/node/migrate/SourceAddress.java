@@ -14,33 +14,33 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * A Redis by its address: {@code redis://[user@]host[:port]}, {@code rediss://} for TLS. Immutable.
+ * The address of a Redis server: {@code redis://[user@]host[:port]}, or {@code rediss://} for TLS. Immutable.
  *
- * @param user empty: the default one
+ * @param user empty for the default user
  */
 public record SourceAddress(String host, int port, String user, boolean tls) {
-    /** Where its password is: others can read a command line. */
+    /** The environment variable that holds the password, because other users can read a command line. */
     public static final String PASSWORD = "BALSA_SOURCE_PASSWORD";
 
     private static final int PORT = 6379;
 
-    /** {@link java.net.URI} refuses host names with an underscore. A database number selects nothing: all move. */
+    /** {@link java.net.URI} rejects host names with an underscore. A database number is ignored: all are migrated. */
     private static final Pattern URL = Pattern.compile("(?i)redis(?<tls>s)?://(?:(?<user>.*)@)?"
             + "(?<host>[\\w.-]+|\\[[0-9a-f:.]+])(?::(?<port>[0-9]{1,5}))?(?:/[0-9]*)?");
     private static final int PORT_MAX = 65_535;
 
-    /** @throws UserError if it is none */
+    /** @throws UserError if the text is not a valid address */
     public static SourceAddress parse(String text) {
         Matcher url = URL.matcher(text);
         boolean matches = url.matches();
         String user = matches && url.group("user") != null ? url.group("user") : "";
         if (user.contains(":")) {
-            throw new UserError("others can read a password in a command line: leave it out of the address, and put it "
-                    + "into the variable " + PASSWORD);
+            throw new UserError("other users can read a password on the command line: remove it from the address, and"
+                    + " set the environment variable " + PASSWORD);
         }
         int port = matches && url.group("port") != null ? Integer.parseInt(url.group("port")) : PORT;
         if (!matches || port > PORT_MAX || user.matches(".*%(?![0-9a-fA-F]{2}).*")) {
-            throw new UserError("this is no address of a Redis: use redis://host:port, or rediss:// for TLS");
+            throw new UserError("invalid Redis address: use redis://host:port, or rediss:// for TLS");
         }
         return new SourceAddress(url.group("host"), port,
                 URLDecoder.decode(user.replace("+", "%2B"), StandardCharsets.UTF_8), url.group("tls") != null);
@@ -64,17 +64,25 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
     /** Returns an error of the source with its remedy. */
     UserError refusal(String error) {
         String remedy = error.matches("(WRONGPASS|NOAUTH) .*") ? " Check " + PASSWORD + " and the user in the address"
-                : error.startsWith("NOPERM") ? ". Grant the rights that docs/migration.md lists" : "";
-        return new UserError("the source " + this + " says: " + error + remedy);
+                : error.startsWith("NOPERM") ? ". Grant the ACL permissions listed in docs/guides/migrate.md" : "";
+        return new UserError("the source " + this + " replied: " + error + remedy);
     }
 
-    /** Returns the reply to a request. @throws UserError if it is an error */
+    /**
+     * Returns the reply to a request.
+     *
+     * @throws UserError if it is an error
+     */
     RespReply ask(RespClient client, String... words) throws IOException {
         client.send(RespClient.words(words));
         return receive(client);
     }
 
-    /** Returns the next reply. @throws UserError if it is an error */
+    /**
+     * Returns the next reply.
+     *
+     * @throws UserError if it is an error
+     */
     RespReply receive(RespClient client) throws IOException {
         RespReply reply = client.receive();
         if (reply instanceof RespReply.Error(String line)) {
@@ -83,7 +91,7 @@ public record SourceAddress(String host, int port, String user, boolean tls) {
         return reply;
     }
 
-    /** {@code host:port}. */
+    /** Returns {@code host:port}. */
     @Override
     public String toString() {
         return host + ":" + port;

@@ -18,12 +18,12 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
- * Follows a Redis as its replicas do. Between its replies and before the copy it sends line feeds, for minutes maybe:
- * signs of life. Used by one thread; another one may {@link #acknowledge}.
+ * The replica side of the Redis replication protocol (PSYNC). Between replies and before the copy, the master sends
+ * newlines as keepalives, possibly for minutes. Used by one thread; another one may call {@link #acknowledge}.
  */
 public final class SourceLink implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
-    /** It says something each ten seconds, or is gone. */
+    /** The read timeout. A live master sends a PING every ten seconds. */
     private static final int SILENCE_MILLIS = 60_000;
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int LINE_BYTES_MAX = 1 << 16;
@@ -37,11 +37,11 @@ public final class SourceLink implements AutoCloseable {
     private long copyBytes;
 
     /**
-     * What it sends from now on.
+     * The master's reply to PSYNC.
      *
-     * @param copy whether that begins with a copy of everything
-     * @param id of the stream
-     * @param offset of the stream, where it goes on behind the copy
+     * @param copy whether a full copy comes first
+     * @param id the replication ID
+     * @param offset the offset at which the stream continues after the copy
      */
     public record Answer(boolean copy, String id, long offset) {}
 
@@ -60,7 +60,7 @@ public final class SourceLink implements AutoCloseable {
                 good(ask(words));
             }
             good(ask("PING"));
-            // What it does not know of these it need not know.
+            // These options are optional, so errors are ignored.
             var _ = ask("REPLCONF", "listening-port", "0");
             var _ = ask("REPLCONF", "capa", "eof", "capa", "psync2");
             // Without it Valkey writes an old format, and fails at the first field with a TTL.
@@ -73,7 +73,7 @@ public final class SourceLink implements AutoCloseable {
 
     private String good(String line) throws IOException {
         if (line.startsWith("-LOADING") || line.startsWith("-NOMASTERLINK") || line.startsWith("-MASTERDOWN")) {
-            throw new IOException("the source says: " + line.substring(1));
+            throw new IOException("the source replied: " + line.substring(1));
         }
         if (line.startsWith("-")) {
             throw address.refusal(line.substring(1));
@@ -96,12 +96,12 @@ public final class SourceLink implements AutoCloseable {
         out.flush();
     }
 
-    /** Tells it something that it has to know. */
+    /** Sends a command that must succeed. */
     public void configure(String... words) throws IOException {
         good(ask(words));
     }
 
-    /** The next line that is not empty. */
+    /** Reads the next non-empty line. */
     private String line() throws IOException {
         StringBuilder line = new StringBuilder();
         while (line.length() < LINE_BYTES_MAX) {
@@ -116,10 +116,10 @@ public final class SourceLink implements AutoCloseable {
                 line.append((char) next);
             }
         }
-        throw new IOException("the source does not speak as a Redis");
+        throw new IOException("the source does not use the Redis protocol");
     }
 
-    /** Asks for what follows {@code offset} of a stream; an empty id: for everything. */
+    /** Sends PSYNC for the data after {@code offset} of a stream. An empty ID requests a full copy. */
     public Answer follow(String id, long offset) throws IOException {
         String line = id.isEmpty() ? ask("PSYNC", "?", "-1") : ask("PSYNC", id, Long.toString(offset + 1));
         String[] words = good(line).split(" ", -1);
@@ -128,19 +128,19 @@ public final class SourceLink implements AutoCloseable {
                     words.length > 2 ? Long.parseLong(words[2]) : offset);
         }
         if (!words[0].equals("+FULLRESYNC") || words.length < 3) {
-            throw new UserError("the source does not let others follow it: " + line);
+            throw new UserError("the source does not allow replication: " + line);
         }
         return new Answer(true, words[1], Long.parseLong(words[2]));
     }
 
-    /** Writes the copy, which comes first, to a file. */
+    /** Writes the initial full copy to a file. */
     void copy(Path file, LongConsumer progress) throws IOException {
         try (OutputStream into = Files.newOutputStream(file)) {
             copy(into, progress);
         }
     }
 
-    /** Writes the copy, which comes first. */
+    /** Writes the initial full copy to a stream. */
     public void copy(OutputStream into, LongConsumer progress) throws IOException {
         String head = line();
         if (head.startsWith(UNTIL_MARK)) {
@@ -148,7 +148,7 @@ public final class SourceLink implements AutoCloseable {
             return;
         }
         if (!head.startsWith("$")) {
-            throw new IOException("the source sends no copy: " + head);
+            throw new IOException("the source did not send a full copy: " + head);
         }
         byte[] buffer = new byte[BUFFER_BYTES];
         long length = Long.parseLong(head.substring(1));
@@ -168,18 +168,18 @@ public final class SourceLink implements AutoCloseable {
         return copyBytes;
     }
 
-    /** All that comes before it closes the connection. */
+    /** Reads all remaining data until the source closes the connection. */
     public byte[] rest() throws IOException {
         return in.readAllBytes();
     }
 
-    /** A copy whose length nobody knew ends with a mark, which may come in two pieces. */
+    /** A diskless copy has no length and ends with an EOF mark, which may be split across reads. */
     private void copyUntil(byte[] mark, OutputStream into, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         int kept = 0;
         long done = 0;
         while (true) {
-            // What follows the mark waits for us to speak: nothing of it can be in here.
+            // The master waits for an ACK before it sends the stream, so no data can follow the mark here.
             int read = in.read(buffer, kept, buffer.length - kept);
             if (read < 0) {
                 throw new EOFException("the source has closed the connection in the middle of its copy");
@@ -198,7 +198,7 @@ public final class SourceLink implements AutoCloseable {
         }
     }
 
-    /** Waits for more of the stream; returns how many bytes came. */
+    /** Blocks until more of the stream arrives, and returns the number of bytes read. */
     public int read(byte[] into) throws IOException {
         int read = in.read(into);
         if (read < 0) {
@@ -207,7 +207,7 @@ public final class SourceLink implements AutoCloseable {
         return read;
     }
 
-    /** Says how much of the stream has come. Any thread. */
+    /** Acknowledges the received offset. May be called from any thread. */
     public void acknowledge(long offset) throws IOException {
         send("REPLCONF", "ACK", Long.toString(offset));
     }
@@ -217,7 +217,7 @@ public final class SourceLink implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is closed all the same.
+            // The socket is closed regardless.
         }
     }
 }

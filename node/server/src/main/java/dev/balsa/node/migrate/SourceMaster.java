@@ -4,16 +4,16 @@ import dev.balsa.proto.slot.Slots;
 import java.util.BitSet;
 
 /**
- * One who takes writes at the source. Immutable.
+ * One master of the source. Immutable.
  *
- * @param slots those of its keys, as {@link Slots} writes them; empty: the source is no cluster
+ * @param slots its slots, in the format of {@link Slots}; empty if the source is not a cluster
  */
 record SourceMaster(SourceAddress address, String slots) {
     private static final String OF = "@";
 
     /**
-     * How the target calls its stream. The slots belong to it: after a failover another server has them and goes on,
-     * and if they have moved, nobody does.
+     * Returns the target's name for this master's stream. The name includes the slots: after a failover, another server
+     * with the same slots continues the stream, and after a slot migration none does.
      */
     String name(String id) {
         return id + ending();
@@ -23,12 +23,12 @@ record SourceMaster(SourceAddress address, String slots) {
         return slots.isEmpty() ? "" : OF + slots.replace(',', '+');
     }
 
-    /** Whether a name is one of its streams'. */
+    /** Returns whether a name belongs to one of this master's streams. */
     boolean has(String name) {
         return slots.isEmpty() ? !name.contains(OF) : name.endsWith(ending());
     }
 
-    /** What the source calls a stream. */
+    /** Returns the source's replication ID within a stream name. */
     static String id(String name) {
         return name.split(OF, 2)[0];
     }
@@ -37,7 +37,7 @@ record SourceMaster(SourceAddress address, String slots) {
         return slots.isEmpty();
     }
 
-    /** Functions are the same on all masters of a cluster, so they come from one. */
+    /** All masters of a cluster have the same functions, so only the owner of slot 0 supplies them. */
     boolean suppliesFunctions() {
         BitSet own = slots.isEmpty() ? new BitSet() : Slots.parse(slots);
         return slots.isEmpty() || own.get(0);

@@ -15,20 +15,20 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Knows who takes writes at a source: one server, or the masters of a Redis Cluster. Used by one thread. */
+/** Discovers the masters of a source: a single server, or the masters of a Redis Cluster. Used by one thread. */
 final class SourceMasters implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private final SourceAddress given;
     private final ConnectOptions access;
-    /** All its nodes: any of them can be asked, also when the first one is gone. */
+    /** All known nodes, so that another can be queried if the first one is down. */
     private final SequencedSet<SourceAddress> nodes = new LinkedHashSet<>();
     private @Nullable RespClient client;
     private SourceAddress asked;
     private boolean alone;
     private String server = "";
 
-    /** @param given any of its nodes */
+    /** @param given any node of the source */
     SourceMasters(SourceAddress given, ConnectOptions access) {
         this.given = given;
         this.access = access;
@@ -36,17 +36,17 @@ final class SourceMasters implements AutoCloseable {
         nodes.add(given);
     }
 
-    /** Slots of a Redis Cluster have another master than before: what was done where is not known. */
+    /** Thrown when slots have moved between the masters of a Redis Cluster, so that the order of changes is unknown. */
     static final class SlotsMovedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Those who are it now. */
+    /** Returns the current masters. */
     List<SourceMaster> ask() throws IOException {
         if (alone) {
             return List.of(new SourceMaster(given, ""));
         }
-        IOException why = new IOException("no node answers");
+        IOException why = new IOException("no node of the source responds");
         for (SourceAddress node : List.copyOf(nodes)) {
             try {
                 return ask(node);
@@ -64,7 +64,7 @@ final class SourceMasters implements AutoCloseable {
             open = node.open(access, TIMEOUT_MILLIS);
             client = open;
             asked = node;
-            // Everybody may ask that, whatever his rights are.
+            // HELLO requires no ACL permission.
             open.send(RespClient.words("HELLO"));
             RespReply hello = open.receive();
             if (hello instanceof RespReply.Error(String line) && line.startsWith("NOAUTH")) {
@@ -80,7 +80,7 @@ final class SourceMasters implements AutoCloseable {
         open.send(RespClient.words("CLUSTER", "SLOTS"));
         RespReply reply = open.receive();
         if (reply instanceof RespReply.Error(String line)) {
-            throw new UserError("the source says: " + line);
+            throw new UserError("the source replied: " + line);
         }
         if (!(reply instanceof RespReply.Array(List<RespReply> ranges)) || ranges.isEmpty()) {
             throw new UserError(node + " belongs to a cluster without slots");
@@ -88,7 +88,10 @@ final class SourceMasters implements AutoCloseable {
         return masters(ranges);
     }
 
-    /** Whether its replicas hear until when keys live. Before version 7 it was how long, so nobody knows exactly. */
+    /**
+     * Returns whether the source replicates absolute expiry times. Before version 7 they are relative, and so
+     * imprecise.
+     */
     boolean sendsAbsoluteTimes() {
         return !server.matches("redis [1-6][.].*");
     }
@@ -132,21 +135,22 @@ final class SourceMasters implements AutoCloseable {
         return masters;
     }
 
-    /** A node that does not know its own address is where it was asked. */
+    /** If a node does not know its own address, the address at which it was queried is used. */
     private SourceAddress address(List<RespReply> node) {
         String host = text(node.get(0));
         return new SourceAddress(host.isEmpty() || host.equals("?") ? asked.host() : host,
                 (int) ((RespReply.Int) node.get(1)).value(), given.user(), given.tls());
     }
 
-    /** @throws UserError if slots are on their way: each master knows of its own */
+    /** @throws UserError if slots are being migrated; each master reports only its own migrations */
     void requireStableSlots(List<SourceMaster> masters) throws IOException {
         for (SourceMaster master : masters) {
             if (!master.isAlone()) {
                 try (RespClient one = master.address().open(access, TIMEOUT_MILLIS)) {
                     if (text(one.ask("CLUSTER", "NODES")).contains(" [")) {
                         throw new UserError("slots are moving at the source, from or to " + master.address()
-                                + ": wait until that has ended ('redis-cli --cluster fix' ends what was left)");
+                                + ": wait until resharding has finished ('redis-cli --cluster fix' completes an"
+                                + " interrupted one)");
                     }
                 }
             }

@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a master does, from a place on. It is read as it comes: the source waits for nobody. Used by one thread. */
+/**
+ * The replication stream of one master, from an offset. It is spooled as it arrives, because the source does not wait
+ * for slow replicas. Used by one thread.
+ */
 final class SourceStream implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final long SPEAKS_MILLIS = TimeUnit.SECONDS.toMillis(1);
@@ -18,7 +21,7 @@ final class SourceStream implements AutoCloseable {
     private @Nullable Thread reader;
     private @Nullable Thread speaker;
 
-    /** @param id of the stream; empty: everything is wanted */
+    /** @param id the replication ID; empty to request a full copy */
     SourceStream(SourceAddress master, ConnectOptions access, String id, long offset) throws IOException {
         link = new SourceLink(master, access);
         try {
@@ -29,7 +32,7 @@ final class SourceStream implements AutoCloseable {
         }
     }
 
-    /** Whether a copy comes first, and what then. */
+    /** Returns the master's reply to PSYNC. */
     SourceLink.Answer answer() {
         return answer;
     }
@@ -38,7 +41,7 @@ final class SourceStream implements AutoCloseable {
         return link;
     }
 
-    /** Reads what comes from now on, or behind the copy that was read, into {@link #spool}. */
+    /** Starts reading the stream into {@link #spool}. A full copy must have been read first. */
     void read(Path directory) throws IOException {
         Spool all = new Spool(directory, answer.offset());
         spool = all;
@@ -46,7 +49,7 @@ final class SourceStream implements AutoCloseable {
         speaker = Thread.ofVirtual().start(() -> speak(all));
     }
 
-    /** What has come and was not taken yet. */
+    /** Returns the data that has been received but not yet applied. */
     Spool spool() {
         return Objects.requireNonNull(spool);
     }
@@ -62,7 +65,7 @@ final class SourceStream implements AutoCloseable {
         }
     }
 
-    /** Without a word each second the source takes us for gone. */
+    /** Sends an ACK every second, so that the source does not drop the link. */
     private void speak(Spool all) {
         try {
             while (true) {
@@ -70,7 +73,7 @@ final class SourceStream implements AutoCloseable {
                 Thread.sleep(SPEAKS_MILLIS);
             }
         } catch (IOException | InterruptedException e) {
-            // The reader hears of the one, and the other is the end.
+            // The reader also sees an I/O error, and an interrupt is the normal way to stop.
         }
     }
 
@@ -88,7 +91,7 @@ final class SourceStream implements AutoCloseable {
                 spool.close();
             }
         } catch (IOException e) {
-            // Its file has no name: it is gone all the same.
+            // The spool's file is unlinked, so it disappears regardless.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

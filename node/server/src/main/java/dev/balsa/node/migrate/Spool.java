@@ -10,11 +10,12 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the source has sent and the target has not taken yet. What memory does not hold is in a file, so the source
- * never waits for the target: it would cut who is slow. Read once, from its beginning on. Thread-safe by its lock.
+ * Buffers the data that the source has sent and the target has not applied yet. It overflows from memory into a file,
+ * so that a slow target never stalls the link, which the source would disconnect. The data is read once, in order.
+ * Thread-safe (synchronized).
  */
 public final class Spool implements AutoCloseable {
-    /** A longer file gives its room back as soon as all was taken. */
+    /** A larger file is truncated as soon as all of it has been read. */
     private static final long KEPT_BYTES = 64L << 20;
 
     /** While the target keeps up, no byte of the stream touches the disk. */
@@ -22,15 +23,15 @@ public final class Spool implements AutoCloseable {
 
     private final FileChannel file;
     private final byte[] memory = new byte[MEMORY_BYTES];
-    /** Where in the stream the memory begins, then the file, then what is still to come. */
+    /** The stream offsets at which the memory buffer starts, the file starts, and the data ends. */
     private long begin;
     private long first;
     private long end;
     private @Nullable IOException broken;
-    /** When something came: up to which place, and the milliseconds. The more there are, the rarer new ones. */
+    /** Arrival times, as pairs of end offset and milliseconds. The resolution gets coarser as the list grows. */
     private final ArrayDeque<long[]> came = new ArrayDeque<>();
 
-    /** @param offset of the stream, where it begins */
+    /** @param offset the stream offset of the first byte */
     public Spool(Path directory, long offset) throws IOException {
         Path path = Files.createTempFile(directory, "changes-", ".resp");
         file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -40,7 +41,10 @@ public final class Spool implements AutoCloseable {
         end = offset;
     }
 
-    /** When what ends at a place came, in milliseconds since 1970. Asked before the next {@link #read}. */
+    /**
+     * Returns the arrival time of the data that ends at an offset, in milliseconds since the epoch. Must be called
+     * before the next {@link #read}.
+     */
     synchronized long cameMillis(long offset) {
         for (long[] mark : came) {
             if (mark[0] >= offset) {
@@ -77,24 +81,24 @@ public final class Spool implements AutoCloseable {
         notifyAll();
     }
 
-    /** Nothing more will come. */
+    /** Marks the end of the stream. */
     public synchronized void end(IOException why) {
         broken = why;
         notifyAll();
     }
 
-    /** Where the stream ends by now. */
+    /** Returns the current end offset. */
     public synchronized long end() {
         return end;
     }
 
     /**
-     * Reads what is there from {@code offset} on; waits a little if there is nothing.
+     * Reads the available data from {@code offset}, or waits briefly if there is none.
      *
-     * @return how many bytes, maybe none
-     * @throws IOException when all was read and nothing more will come
+     * @return the number of bytes, which may be 0
+     * @throws IOException when all data has been read and the stream has ended
      */
-    @SuppressWarnings("WaitNotInLoop") // who gets nothing asks again
+    @SuppressWarnings("WaitNotInLoop") // The caller retries after an empty read.
     public synchronized int read(long offset, byte[] into, int at, long millis)
             throws IOException, InterruptedException {
         while (!came.isEmpty() && came.getFirst()[0] <= offset) {

@@ -13,19 +13,19 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Has each group of the target take the commands that concern its keys. Used by one thread. */
+/** Routes each command to the target group that owns its keys. Used by one thread. */
 final class Spread implements AutoCloseable {
     private final List<MigrationTarget.Group> groups;
     private final List<ChangeBatch> batches = new ArrayList<>();
     private final CrossGroupRewrite crossing;
     private final List<Integer> keys = new ArrayList<>();
     private final byte[] groupOf = new byte[Slots.COUNT];
-    /** Where each group stood in the beginning. */
+    /** The initial offset of each group. */
     private final long[] had;
     private long end;
     private int database;
 
-    /** @param offset of what is followed, where the last group stands */
+    /** @param offset the stream offset of the group that is furthest behind */
     Spread(MigrationTarget target, String id, long offset) throws IOException {
         groups = target.groups();
         had = new long[groups.size()];
@@ -38,30 +38,30 @@ final class Spread implements AutoCloseable {
         crossing = new CrossGroupRewrite();
     }
 
-    /** Nothing but the place and the database change. */
+    /** Advances the offset and the database without a command. */
     void add(long newEnd, int newDatabase) {
         end = newEnd;
         database = newDatabase;
     }
 
-    /** A command of a key, which has other commands at other places. */
+    /** Adds a command for the group that owns this key. */
     void add(long newEnd, int newDatabase, byte[] key, byte[]... command) {
         add(newEnd, newDatabase);
         batches.get(groupOf[Slots.slot(key, 0, key.length)]).add(end, database, command);
     }
 
-    /** A command of no key: all groups run it. */
+    /** Adds a command without keys, which all groups run. */
     void addToAll(long newEnd, int newDatabase, byte[]... command) {
         add(newEnd, newDatabase);
         batches.forEach(batch -> batch.add(end, database, command));
     }
 
-    /** Any command. */
+    /** Adds any command, and routes it by its keys. */
     void add(long newEnd, int newDatabase, Args command) throws IOException {
         Command known = batches.size() == 1 ? null : Commands.TABLE.find(command);
         keys.clear();
         if (known == null || SpecTable.keys(known.spec(), command, keys::add) < 0) {
-            // If there are several groups, the first one refuses it by its name.
+            // With several groups, this is an unknown or malformed command, which one group rejects by name.
             add(newEnd, newDatabase);
             batches.getFirst().add(end, database, copy(command));
         } else if (keys.isEmpty()) {
@@ -86,7 +86,7 @@ final class Spread implements AutoCloseable {
         return RequestBytes.words(command).toArray(byte[][]::new);
     }
 
-    /** @param words that belong to each key, itself included */
+    /** @param words the number of arguments per key, including the key */
     private void split(long newEnd, int newDatabase, Args command, String name, int words) {
         add(newEnd, newDatabase);
         for (int group = 0; group < batches.size(); group++) {
@@ -102,7 +102,7 @@ final class Spread implements AutoCloseable {
         }
     }
 
-    /** The source has run it, so its condition held, and no part may test it again. */
+    /** The condition held on the source, so the parts must not test it again. */
     private void splitWithExpiry(long newEnd, int newDatabase, Args command) {
         add(newEnd, newDatabase);
         List<byte[]> options = IntStream.range(keys.getLast() + 2, command.count())
@@ -117,8 +117,8 @@ final class Spread implements AutoCloseable {
     }
 
     /**
-     * What it does is worked out here, from the values that the groups have just before it. The last keys change first:
-     * if this ends in between, the first one still says what is left to do.
+     * Computes the effects of a cross-group command locally, from the groups' values just before it. The keys are
+     * changed in reverse order, so that after an interruption the first key still allows the command to be repeated.
      */
     private void cross(long newEnd, int newDatabase, Args command) throws IOException {
         send();
@@ -144,7 +144,7 @@ final class Spread implements AutoCloseable {
         return batches.stream().anyMatch(ChangeBatch::isLarge);
     }
 
-    /** Has the target take them, soon. */
+    /** Sends all batches to the target asynchronously. */
     void send() throws IOException {
         for (ChangeBatch batch : batches) {
             batch.reach(end, database);

@@ -3,7 +3,9 @@ package dev.balsa.node.migrate;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Has the target take what one master does, in a thread of its own, until the link breaks. Used by another one. */
+/**
+ * Applies one master's stream to the target, on its own thread, until the link breaks. Controlled by one other thread.
+ */
 final class StreamApplier implements AutoCloseable {
     private final SourceStream stream;
     private final Spool spool;
@@ -13,9 +15,9 @@ final class StreamApplier implements AutoCloseable {
     private volatile @Nullable Exception end;
 
     /**
-     * @param stream that is being read
-     * @param target as it follows that master; closed in the end, as is the stream
-     * @param at where the target stands
+     * @param stream the stream, which is already being read
+     * @param target the target's view for that master; closed along with the stream
+     * @param at the target's current position
      */
     StreamApplier(SourceMaster master, SourceStream stream, MigrationTarget target, MigrationTarget.Position at)
             throws IOException {
@@ -38,7 +40,7 @@ final class StreamApplier implements AutoCloseable {
         }
     }
 
-    /** @throws IOException if the link is broken, and all that came by it was taken */
+    /** @throws IOException if the link has broken and all received data has been applied */
     void check() throws IOException {
         Exception why = end;
         if (why instanceof RuntimeException bad) {

@@ -1,4 +1,4 @@
-/** Takes over a running Redis: a copy of its data, then each of its changes, until clients move. */
+/** Live migration from a running Redis: a full copy, then replication of each change until the cutover. */
 @NullMarked
 package dev.balsa.node.migrate;
 

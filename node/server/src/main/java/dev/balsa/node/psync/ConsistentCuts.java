@@ -23,19 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /*
- * One group was at every moment what its log says. With several, all leaders are asked twice for their newest index:
+ * With one group, every log index is a consistent cut. With several, all leaders are queried twice for their commit
+ * index (a double collect):
  *
  *     group 0   ... 17 |            | 17
- *     group 1   ... 52 |   moment   | 52
+ *     group 1   ... 52 |    cut     | 52
  *
- * If no answer differs, every write that somebody was told of by the moment is before these indexes, and nothing that
- * came later is. Under load that needs writes to be held from the first question to the second.
+ * If no answer differs, these indexes include every write that was acknowledged before the cut, and no write that
+ * arrived after it. Under load, this requires writes to be paused between the two queries.
  *
- * A cross-group command may have committed in its coordinator while a participant has the old values. Then writes
- * go on for an instant, all but further such commands, and the leaders are asked anew.
+ * A cross-group command may have committed in its coordinator while a participant still has the old values. In that
+ * case writes resume briefly, except for further cross-group commits, and the leaders are queried again.
  */
 
-/** Has the stream say where it is the state of all groups at one moment. Thread-safe by its lock. */
+/** Marks consistent cuts across all groups in the replication stream. Thread-safe (synchronized). */
 public final class ConsistentCuts {
     private static final Logger LOG = LoggerFactory.getLogger(ConsistentCuts.class);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -57,7 +58,7 @@ public final class ConsistentCuts {
     private final Others others;
     private final AtomicBoolean looking = new AtomicBoolean();
 
-    /** @param effects of all groups; not changed while this is asked */
+    /** @param effects the effects of all groups; not modified while a cut is being taken */
     ConsistentCuts(ReplicationBacklog stream, List<GroupEffects> effects, WriteHold hold, Others others) {
         this.stream = stream;
         this.effects = effects;
@@ -65,7 +66,7 @@ public final class ConsistentCuts {
         this.others = others;
     }
 
-    /** Called each second while somebody keeps what the stream says: marks a moment if there is anything new. */
+    /** Called every second while a backup reads the stream. Marks a cut if the stream has grown since the last one. */
     void tick() {
         if (stream.isUnmarked() && looking.compareAndSet(false, true)) {
             Thread.ofVirtual().name("moment").start(() -> {
@@ -78,10 +79,10 @@ public final class ConsistentCuts {
         }
     }
 
-    /** Returns the place in the stream that is the state of a moment from now; -1: none was found. Blocks. */
+    /** Marks a consistent cut at or after the current time, and returns its offset, or -1 on timeout. Blocks. */
     long find() {
         long since = System.nanoTime();
-        String why = "their leaders changed, or others write";
+        String why = "leaders changed or writes could not be paused";
         while (System.nanoTime() - since < TIMEOUT_NANOS) {
             // The lock is released between attempts, because an attempt may need a group that is being added.
             synchronized (this) {
@@ -98,7 +99,7 @@ public final class ConsistentCuts {
             }
             LockSupport.parkNanos(AGAIN_NANOS);
         }
-        LOG.warn("no moment that all groups have in common was found: {}", why);
+        LOG.warn("timeout: no consistent cut across groups within 10 s: {}", why);
         return -1;
     }
 
@@ -152,7 +153,7 @@ public final class ConsistentCuts {
         return stands.stream().anyMatch(stand -> !Collections.disjoint(lent, stand.committed()));
     }
 
-    /** Where each group stands, by its leader. */
+    /** Queries the leaders for the position of each group. */
     private List<WriteHold.Position> positions(long holdMillis, boolean settlementsOnly) {
         Args question = settlementsOnly ? InternalCommand.PAUSE_WRITES.args(holdMillis, "SETTLEMENTS")
                 : InternalCommand.PAUSE_WRITES.args(holdMillis);

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A follower counts the bytes that it receives, and resumes at that offset. So a replacement is never longer than the
- * command, and line feeds before it, which Redis skips, make up the difference:
+ * A Redis replica counts the bytes that it receives, and resumes at that offset. So a replacement is never longer than
+ * the command, and is padded with leading line feeds, which Redis skips:
  *
  *     HPEXPIREAT, HPERSIST                       PING; an expired field arrives as HDEL
  *     XCFGSET, XIDMPRECORD, XTRIM ... ACKED      PING; the trim is followed by an XDEL
  *     XNACK                                      XCLAIM by the consumer "", delivered at time 0
  *     RESTORE of a stream of type 27             RESTORE of type 19
  */
-/** Rewrites the change stream for a follower that lacks some of its commands. Owned by the follower's event loop. */
+/** Rewrites the change stream for a Redis replica that lacks some of its commands. Owned by the link's event loop. */
 final class DialectFilter {
     private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
     private static final Args NOTHING = Args.of("PING");
@@ -38,7 +38,7 @@ final class DialectFilter {
     private byte[] buffer = new byte[BUFFER_BYTES];
     private int filled;
 
-    /** @param lost receives the name of what the follower does not get */
+    /** @param lost receives the name of each feature that the replica does not get */
     DialectFilter(RdbDialect dialect, Consumer<String> lost) {
         this.dialect = dialect;
         this.lost = lost;
@@ -47,7 +47,7 @@ final class DialectFilter {
     /**
      * Replaces the content of {@code piece} with the commands that are complete now.
      *
-     * @return false if a command has no replacement that fits: the follower needs a full copy
+     * @return false if a command has no replacement that fits: the replica needs a full copy
      */
     boolean filter(ByteBuf piece) {
         int count = piece.readableBytes();
@@ -94,7 +94,7 @@ final class DialectFilter {
         return text.length() <= length;
     }
 
-    /** Returns null if the follower understands the command. */
+    /** Returns null if the replica supports the command. */
     private @Nullable Args replacement() {
         if (!dialect.hasFieldTtls() && (args.is(0, "HPEXPIREAT") || args.is(0, "HPERSIST"))) {
             lost.accept(RdbDialect.FIELD_TTLS);

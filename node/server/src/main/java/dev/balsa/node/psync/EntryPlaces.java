@@ -8,18 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in the stream the effects of each entry are, so that somebody can go on behind an entry. An entry's index is
- * heard with the next one. Owned by the stream's lock.
+ * Maps log entries to their ranges in the stream, so that a reader can resume after a given entry. An entry's index
+ * becomes known with the next entry. Guarded by the stream's lock.
  */
 final class EntryPlaces {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final ArrayDeque<Place> places = new ArrayDeque<>();
-    /** Of each writer the last entry that is not here, as far as that is known. */
+    /** For each writer, the last known index whose effects are not retained. */
     private final IdentityHashMap<Object, Long> gone = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Place> newest = new IdentityHashMap<>();
 
-    /** What one entry did. */
+    /** The range of one entry's effects. */
     static final class Place {
         private final Object writer;
         private final long from;
@@ -42,12 +42,12 @@ final class EntryPlaces {
         }
     }
 
-    /** All that the writer does behind this entry comes here. */
+    /** Starts tracking a writer. All its effects after this index will be added. */
     void begin(Object writer, long index) {
         gone.putIfAbsent(writer, index);
     }
 
-    /** The newest entry that was added has at most this index. */
+    /** Assigns an index, or an upper bound for it, to the writer's last entry. */
     void assignIndex(Object writer, long index) {
         Place place = newest.remove(writer);
         if (place != null) {
@@ -55,7 +55,7 @@ final class EntryPlaces {
         }
     }
 
-    /** @param index {@link Long#MAX_VALUE}: not known yet */
+    /** @param index {@link Long#MAX_VALUE} if it is not known yet */
     void add(Object writer, long from, long to, long index) {
         if (gone.containsKey(writer) && to > from) {
             Place place = new Place(writer, from, to, index);
@@ -66,7 +66,7 @@ final class EntryPlaces {
         }
     }
 
-    /** What is before a place of the stream is not there any more. */
+    /** Drops the entries that start before this stream offset. */
     void forget(long first) {
         while (!places.isEmpty() && places.getFirst().from < first) {
             Place place = places.removeFirst();
@@ -80,7 +80,7 @@ final class EntryPlaces {
         newest.clear();
     }
 
-    /** What writers did behind these entries, in the order of the stream; null: some of it is not here. */
+    /** Returns the ranges of the entries after these indexes, in stream order, or null if some are not retained. */
     @Nullable List<Place> after(Map<Object, Long> last) {
         for (Map.Entry<Object, Long> one : last.entrySet()) {
             if (gone.getOrDefault(one.getKey(), UNKNOWN) > one.getValue()) {

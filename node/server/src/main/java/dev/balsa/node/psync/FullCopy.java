@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * Everything at one moment as an RDB file that has no name: it is gone with the last who reads it, however that ends.
- * Thread-safe.
+ * A point-in-time copy of all data in an unlinked RDB file, which disappears when its last reader releases it or the
+ * process ends. Thread-safe.
  */
 final class FullCopy {
     private final FileChannel file;
@@ -43,16 +43,16 @@ final class FullCopy {
     }
 
     /**
-     * Where and how gently copies are written.
+     * The directory and the limits for writing copies.
      *
-     * @param reserveBytes of the disk that must stay free
+     * @param reserveBytes the disk space that must stay free
      */
     record Place(Path directory, long bytesPerSecondMax, long reserveBytes) {}
 
     /**
-     * Writes the views, which are closed, each as soon as it was read.
+     * Writes the views, and closes each one as soon as it has been read.
      *
-     * @param changes what the stream has up to the next moment
+     * @param changes the stream's data up to the next consistent cut
      */
     static FullCopy write(List<Replica.View> views, byte[] changes, Place place, List<StreamReader> readers)
             throws IOException {
@@ -62,7 +62,7 @@ final class FullCopy {
         List<FileChannel> files = new ArrayList<>();
         try {
             if (Files.getFileStore(place.directory()).getUsableSpace() - bytes < place.reserveBytes()) {
-                throw new IOException("there is no room for a copy beside disk-reserve-bytes");
+                throw new IOException("not enough free space for a full copy in addition to disk-reserve-bytes");
             }
             while (!left.isEmpty()) {
                 try (Replica.View view = left.remove()) {
@@ -93,7 +93,7 @@ final class FullCopy {
         }
     }
 
-    /** Where the groups stand in what they follow, if they do: whoever has a copy of the source, too, can compare. */
+    /** Encodes the groups' offsets in the streams of a migration's source, so that the copy can be compared with it. */
     private static SequencedMap<String, byte[]> sources(List<Replica.View> views) {
         String all = views.stream().filter(view -> view.state().section(SourcePosition.FIELD).length > 0)
                 .map(view -> view.group() + " "
@@ -119,15 +119,15 @@ final class FullCopy {
         return length;
     }
 
-    /** What the stream has from its place up to the next moment. */
+    /** Returns the stream's data from the offset of the copy up to the next consistent cut. */
     byte[] changes() {
         return changes.clone();
     }
 
     /**
-     * Copies what is there from {@code from} on, at most {@code most} bytes; returns how many, 0 at the end.
+     * Reads at most {@code most} bytes at {@code from}. Returns the number of bytes, or 0 at the end.
      *
-     * @param changed whether the changes up to the next moment belong to it
+     * @param changed whether the changes up to the next consistent cut follow the file
      */
     int read(long from, ByteBuf into, int most, boolean changed) throws IOException {
         if (from < length) {
@@ -139,7 +139,7 @@ final class FullCopy {
         return count;
     }
 
-    /** One of its readers needs it no more. */
+    /** Releases the copy for one reader. */
     void release() {
         if (readers.decrementAndGet() == 0) {
             try {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings what a group's entries do into the stream. Owned by the group's loop. */
+/** Writes the effects of a group's entries to the replication stream. Owned by the group's loop. */
 final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEffects.class);
 
@@ -42,7 +42,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
     private final RespWriter text = new RespWriter(16 << 10);
     private final Effects effects = new Effects(this);
     private boolean untold;
-    /** Why the current entry ends the replication to Redis servers; null if it does not. */
+    /** The reason why the current entry disconnects the Redis replicas; null if it does not. */
     private @Nullable String redisCut;
     private @Nullable OwnershipTransfer ownershipTransfer;
     private int slotsVersion;
@@ -53,8 +53,8 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
     private volatile SharedMap newestMap = SharedMap.NONE;
 
     /**
-     * @param onlyGroup whether there is no other group on this node
-     * @param first whether this one tells of what all groups have, functions
+     * @param onlyGroup whether this is the only group on this node
+     * @param first whether this group emits the changes that all groups share, such as functions
      */
     GroupEffects(Replica group, ReplicationBacklog stream, BooleanSupplier onlyGroup, boolean first) {
         this.group = group;
@@ -64,7 +64,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         this.first = first;
     }
 
-    /** A view of the group; what it writes from there on is held. Fails if it cannot be now. Any thread. */
+    /** Opens a view of the group and holds its later effects. Fails if no view can be opened now. Any thread. */
     CompletableFuture<Replica.View> view() {
         return group.view(() -> {
             attach();
@@ -72,7 +72,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         });
     }
 
-    /** Follows a group that was added. It needs no copy if it has never had slots. Any thread. */
+    /** Attaches a group that was added. No full copy is needed if it has never had slots. Any thread. */
     void joinStream() {
         group.loop().execute(() -> {
             attach();
@@ -105,17 +105,17 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         hasSlots = !served.isEmpty();
     }
 
-    /** Whether the group has given all its slots away, and the stream has all its effects. Any thread. */
+    /** Returns whether the group has no slots left, and the stream has all its effects. Any thread. */
     boolean isFinished() {
         return !hasSlots && !stream.holdsEffectsOf(this);
     }
 
-    /** Whether a command without keys affects the whole data set. */
+    /** Returns whether this group holds the whole data set, so that a command without keys affects all of it. */
     private boolean isAlone() {
         return onlyGroup.getAsBoolean() && group.state().slots().holdsAll();
     }
 
-    /** Completes, with the last index, when the stream has been told of all that is committed by now. Any thread. */
+    /** Completes with the applied index once the stream has received all entries committed so far. Any thread. */
     CompletableFuture<Long> catchUp() {
         return group.newest(state -> state.cluster().map()).thenApplyAsync(map -> {
             newestMap = map;
@@ -136,7 +136,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         return group.id();
     }
 
-    /** Nobody needs it any more. Any thread. */
+    /** Detaches from the group. Any thread. */
     void end() {
         group.loop().execute(() -> applyListeners.remove(this));
     }
@@ -146,7 +146,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         return text;
     }
 
-    /** With several groups a follower would lose the keys of the others with a FLUSHALL of one. */
+    /** With several groups, function commands are emitted by only one of them, and SWAPDB forces a full copy. */
     @Override
     protected boolean accepts(Command command) {
         String name = command.spec().name();
@@ -160,17 +160,17 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         return first || !name.startsWith("function|") && !name.startsWith("script|");
     }
 
-    /** No follower is worth the heap that this node needs: they get a new copy, which goes by a file. */
+    /** Protects this node's heap. Replicas get a new full copy instead, which goes through a file. */
     @Override
     protected void payload(long bytes) {
         if (bytes > PAYLOAD_BYTES_MAX) {
-            throw new IllegalStateException("a value of " + bytes + " bytes would have to be sent as a whole");
+            throw new IllegalStateException("a value of " + bytes + " bytes is too large for the replication stream");
         }
     }
 
     @Override
     protected void failed(RuntimeException bug) {
-        LOG.error("what a command did cannot be told to those who follow", bug);
+        LOG.error("group {}: failed to encode a command for the replication stream", id(), bug);
         untold = true;
     }
 
@@ -185,7 +185,7 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         int from = call.reply().length();
         command.body().run(call);
         if (call.reply().isLost() || call.reply().array()[from] != '-') {
-            redisCut = "one group of several was emptied";
+            redisCut = "one of several groups was flushed";
             marker(SlotsEmptied.text(name.equals("flushall") ? SlotsEmptied.ALL : call.databaseIndex(), slots()));
         }
     }
@@ -259,11 +259,11 @@ final class GroupEffects extends EffectOutput implements ApplyListener, ChangeRe
         if (effects.takeTorn() || untold) {
             untold = false;
             text.reset();
-            stream.restart("a command was run of which it cannot be told");
+            stream.restart("a command could not be encoded for the replication stream");
         }
-        // Its own index is known when the next one ends.
+        // The entry's own index becomes known when the next entry ends.
         stream.append(this, text, group.appliedIndex(), part);
-        // A reader that starts behind an entry must know the database.
+        // A reader that starts after an entry must know the database.
         if (text.length() > 0 && (!isAlone() || stream.isStoodBy())) {
             forgetDatabase();
         }

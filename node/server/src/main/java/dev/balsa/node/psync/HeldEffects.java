@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effects of one group that are not in the stream yet, because the group is paused or an entry waits for a
+ * The effects of one group that are not in the stream yet, because the group is paused or an entry waits for an
  * {@link OwnershipTransfer}. An entry's index becomes known with the next entry. Guarded by the stream's lock.
  */
 final class HeldEffects {
@@ -37,13 +37,13 @@ final class HeldEffects {
             return ownershipTransfer;
         }
 
-        /** {@link Long#MAX_VALUE}: it is not known yet. */
+        /** Returns the index, or {@link Long#MAX_VALUE} if it is not known yet. */
         long index() {
             return index;
         }
     }
 
-    /** @param before index of the entry before this one */
+    /** @param before the index of the preceding entry */
     void add(RespWriter effects, long before, @Nullable OwnershipTransfer ownershipTransfer) {
         assignIndex(before);
         if (effects.length() > 0 || ownershipTransfer != null) {
@@ -52,7 +52,7 @@ final class HeldEffects {
         }
     }
 
-    /** The newest entry that was added has at most this index. */
+    /** Assigns an index, or an upper bound for it, to the last entry added. */
     void assignIndex(long index) {
         Entry newest = entries.peekLast();
         if (newest != null && newest.index == UNKNOWN) {
@@ -65,7 +65,7 @@ final class HeldEffects {
         paused = true;
     }
 
-    /** Lets the entries up to an index pass; {@link Long#MAX_VALUE} ends the pause. */
+    /** Releases the entries up to an index. {@link Long#MAX_VALUE} ends the pause. */
     void resume(long last) {
         paused &= last != Long.MAX_VALUE;
         entries.forEach(entry -> entry.paused &= entry.index > last);
@@ -93,7 +93,7 @@ final class HeldEffects {
         bytes = 0;
     }
 
-    /** Whether an entry that is not paused is still here. */
+    /** Returns whether an entry that is not paused is still waiting. */
     boolean awaitsOwnershipTransfer() {
         return !entries.isEmpty() && !entries.getFirst().paused;
     }

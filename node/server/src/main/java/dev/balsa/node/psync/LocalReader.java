@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** This node itself, which keeps backups. It looks for news now and then, so nobody has to wake it. */
+/** The stream reader for this node's own backups. It polls the stream, so writers need not wake it. */
 final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     private static final int PIECE_BYTES = 256 << 10;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** While changes come: so few that they pass through memory, and are still in the processor's cache. */
+    /**
+     * The poll interval while changes arrive. It is short, so that they fit in memory and are still in the CPU cache.
+     */
     private static final long BUSY_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final ReplicationBacklog stream;
@@ -25,7 +27,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     private final Consumer<StreamReader> gone;
     private final CompletableFuture<String> begun = new CompletableFuture<>();
     private @Nullable FullCopy copy;
-    /** What comes before its place in the stream. */
+    /** The changes that precede this reader's offset in the stream. */
     private byte[] before = {};
     private int beforeRead;
     private volatile long from;
@@ -33,8 +35,8 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     private volatile @Nullable String end;
 
     /**
-     * @param copies whether it needs a copy, else changes
-     * @param gone told when it is closed
+     * @param copies true to read a full copy, false to read changes
+     * @param gone called when the reader is closed
      */
     LocalReader(ReplicationBacklog stream, boolean copies, Consumer<StreamReader> gone) {
         this.stream = stream;
@@ -42,7 +44,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
         this.gone = gone;
     }
 
-    /** Waits until it is served. */
+    /** Blocks until the reader is being served. */
     LocalReader await() throws IOException {
         try {
             begun.get();
@@ -57,14 +59,14 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
         }
     }
 
-    /** It reads these changes, and then the stream from its place on. */
+    /** Starts the reader with these changes, followed by the stream from its offset. */
     LocalReader begin(String id, byte[] changes) {
         before = changes;
         begun.complete(id);
         return this;
     }
 
-    // -- for the mirror -------------------------------------------------------------------------------------------
+    // -- called by the PSYNC server -------------------------------------------------------------------------------
 
     @Override
     public long position() {
@@ -130,7 +132,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     @Override
     public void wake() {}
 
-    // -- for who keeps backups ------------------------------------------------------------------------------------
+    // -- called by the backup writer ------------------------------------------------------------------------------
 
     @Override
     public String stream() {
@@ -203,7 +205,7 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
     public void close() {
         FullCopy left;
         synchronized (this) {
-            end = end == null ? "it was closed" : end;
+            end = end == null ? "the reader was closed" : end;
             left = copy;
             copy = null;
         }
@@ -215,6 +217,6 @@ final class LocalReader implements StreamReader, Origin.Copy, Origin.Changes {
 
     @Override
     public String toString() {
-        return "this node, for its backups,";
+        return "the local backup reader";
     }
 }

@@ -33,13 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves PSYNC, so that a stock redis-server follows this node, and tools can take a copy. Costs nothing while nobody
- * does. Thread-safe by its lock.
+ * Serves PSYNC, so that a stock redis-server can replicate from this node and tools can take a full copy. It has no
+ * cost while there are no readers. Thread-safe (synchronized).
  */
 public final class PsyncServer {
     private static final Logger LOG = LoggerFactory.getLogger(PsyncServer.class);
     private static final AttributeKey<RedisReplicaLink.Greeting> GREETING = AttributeKey.valueOf("balsa-greeting");
-    private static final String BY_PROXY = "ERR PSYNC is served by nodes, not by a proxy. Follow one of the nodes.";
+    private static final String BY_PROXY = "ERR PSYNC is served by nodes, not by a proxy. Replicate from one of the"
+            + " nodes.";
     private static final long TIMEOUT_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -65,8 +66,8 @@ public final class PsyncServer {
     private volatile String dialect = "auto";
 
     /**
-     * @param groups of this node
-     * @param others who leads the groups, and how they are asked
+     * @param groups this node's replicas
+     * @param others the leaders of the groups, and the means to query them
      */
     public PsyncServer(ReplicaRegistry groups, NodeConfig config, Settings settings, Supplier<Frontend> frontend,
             ConsistentCuts.Others others) {
@@ -115,7 +116,7 @@ public final class PsyncServer {
         return new OutputLimit(0, 0, 0);
     }
 
-    /** Who follows, as INFO shows it. */
+    /** Returns the Redis replicas, as INFO shows them. */
     public List<String> followers() {
         List<StreamReader> all = new ArrayList<>(stream.followers());
         synchronized (this) {
@@ -139,7 +140,7 @@ public final class PsyncServer {
         }
     }
 
-    /** Removes a group. The stream continues if the group had given away all its slots. */
+    /** Removes a group. The stream continues if the group had no slots left. */
     private void groupRemoved(Replica group) {
         synchronized (cuts) {
             synchronized (this) {
@@ -158,7 +159,7 @@ public final class PsyncServer {
         return new GroupEffects(group, stream, () -> groups.size() == 1, effects.isEmpty());
     }
 
-    /** This node, for backups that it keeps itself. */
+    /** Returns this node as the origin of its own backups. */
     public Origin origin() {
         return new Origin() {
             @Override
@@ -202,7 +203,7 @@ public final class PsyncServer {
     }
 
     private synchronized void standBy(boolean keeps) {
-        // Without all groups it cannot go on with what another one has kept.
+        // Without all groups, this node cannot continue another node's backup log.
         boolean wanted = keeps && Placement.missing(others.leaders().map(), others.self()).isEmpty();
         stream.standBy(wanted);
         StandBy now = standBy;
@@ -210,13 +211,13 @@ public final class PsyncServer {
             standBy = new StandBy(stream);
             take(standBy, "", -1);
         } else if (!wanted && now != null) {
-            now.cut("nobody needs it");
+            now.cut("the standby is no longer needed");
             left(now);
             standBy = null;
         }
     }
 
-    /** All changes behind these entries of the groups; null: some are not here any more. */
+    /** Returns all changes after these log indexes, or null if some are no longer retained. */
     private Origin.@Nullable Changes goOn(Map<Integer, Long> last) throws IOException {
         synchronized (cuts) {
             Map<Object, Long> behind = new HashMap<>();
@@ -226,7 +227,7 @@ public final class PsyncServer {
                     return null;
                 }
                 try {
-                    // Else it could bring what is before these entries later.
+                    // Otherwise a lagging group could later emit entries that precede these indexes.
                     var _ = group.catchUp().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
                 } catch (CompletionException e) {
                     throw new IOException("group " + group.id() + " has no leader", e);
@@ -279,11 +280,11 @@ public final class PsyncServer {
                 case "capa" -> greeting.redis8 |= value.equalsIgnoreCase("rdb-channel-repl");
                 case "version" -> greeting.version = value;
                 case "ack", "getack" -> {
-                    // They mean nothing before PSYNC.
+                    // These have no meaning before PSYNC.
                 }
                 case "rdb-filter-only" -> {
                     if (!value.isEmpty()) {
-                        call.reply().error("ERR a copy has everything in it: rdb-filter-only takes no names");
+                        call.reply().error("ERR rdb-filter-only is not supported: a copy always contains all data");
                         return;
                     }
                 }
@@ -308,7 +309,7 @@ public final class PsyncServer {
     // PSYNC replicationid offset, SYNC
     private void follow(AdminCall call, boolean answers) {
         Client client = frontend.get().clients().find(call.request().clientId());
-        String refusal = client == null ? "ERR the connection is gone" : refusal(client, call);
+        String refusal = client == null ? "ERR the connection is closed" : refusal(client, call);
         Long offset = answers && refusal == null ? call.number(2, "value is not an integer or out of range") : null;
         if (client == null || refusal != null || answers && offset == null) {
             if (refusal != null) {
@@ -317,7 +318,7 @@ public final class PsyncServer {
             return;
         }
         String id = answers ? call.args().text(1) : "";
-        // Never answered: the command takes as long as the connection.
+        // Never answered: the command lasts as long as the connection.
         call.later();
         client.outbox().flush();
         Channel channel = client.peer().channel();
@@ -342,10 +343,10 @@ public final class PsyncServer {
         boolean all = client.session().account().user().unrestricted()
                 || entry != null && client.session().account().user().readsEveryKey(entry, call.args());
         return all ? null : "NOPERM User " + client.session().account().name()
-                + " may not read every key, and who follows gets all of them. Its rules need %R~*";
+                + " may not read every key, but a replica receives all keys. Grant it %R~*";
     }
 
-    // -- who follows ----------------------------------------------------------------------------------------------
+    // -- readers --------------------------------------------------------------------------------------------------
 
     private synchronized void take(StreamReader follower, String id, long offset) {
         if (writes && stream.goesOn(follower, id, offset - 1)) {
@@ -367,11 +368,13 @@ public final class PsyncServer {
                 leftAt = Math.max(leftAt, follower.position());
                 leftNanos = System.nanoTime();
             }
-            LOG.info("{} is gone", follower);
+            LOG.info("{} disconnected from the replication stream", follower);
         }
     }
 
-    /** Those who wait, or null: nobody does, and the thread that writes copies ends. */
+    /**
+     * Returns the next waiting readers, which share a dialect, or null if there are none and the copy thread must end.
+     */
     private synchronized @Nullable List<StreamReader> next() {
         waiting.removeIf(follower -> !follower.isOpen());
         if (waiting.isEmpty()) {
@@ -395,7 +398,7 @@ public final class PsyncServer {
                     continue;
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.warn("a copy for those who follow could not be written", e);
+                LOG.warn("failed to write a full copy for PSYNC or a backup", e);
                 those.forEach(follower -> follower.putOff(String.valueOf(e.getMessage())));
             }
             synchronized (this) {
@@ -404,7 +407,7 @@ public final class PsyncServer {
         }
     }
 
-    /** False if it cannot be now. */
+    /** Returns false if the views cannot be opened now. */
     private boolean serve(List<StreamReader> those) throws IOException {
         List<Replica.View> views = views(those);
         if (views == null) {
@@ -423,8 +426,8 @@ public final class PsyncServer {
             if (to >= 0 && id.equals(stream.id())) {
                 changes = stream.copy(from, to);
             } else {
-                still.forEach(reader -> reader.putOff("the groups have no moment in common now: each needs a leader, "
-                        + "and every node this version"));
+                still.forEach(reader -> reader.putOff("no consistent cut across groups: every group needs a leader,"
+                        + " and every node must run this release"));
                 copied.removeAll(still);
             }
         }
@@ -437,7 +440,7 @@ public final class PsyncServer {
         return true;
     }
 
-    /** A view of each group, all at one place of the stream; null: it cannot be now. */
+    /** Returns a view of each group, all at the same stream offset, or null if that is not possible now. */
     private @Nullable List<Replica.View> views(List<StreamReader> those) {
         synchronized (cuts) {
             return viewsOf(those);
@@ -454,10 +457,10 @@ public final class PsyncServer {
                 views.add(group.view().join());
                 slots.put(group.id(), views.getLast().state().section(SlotStates.FIELD));
             }
-            // Else a key that moves would be in two of them, or in none.
+            // Otherwise a migrating key could be in two views, or in none.
             good = !views.isEmpty() && SlotStates.fit(slots) && stream.release(those, generation) >= 0;
         } catch (CompletionException busy) {
-            LOG.debug("no view yet: {}", busy.getMessage());
+            LOG.debug("cannot open a view for a full copy, will retry: {}", busy.getMessage());
         }
         if (!good) {
             stream.release();
@@ -467,7 +470,7 @@ public final class PsyncServer {
         return views;
     }
 
-    /** Called each second. */
+    /** Called every second. */
     public void tick() {
         if (!isWanted()) {
             return;
@@ -489,7 +492,7 @@ public final class PsyncServer {
         }
     }
 
-    /** Ends it when nobody follows, and nobody who was there could go on. */
+    /** Returns whether the stream is needed. Stops it if it has no reader and no former reader could resume. */
     private synchronized boolean isWanted() {
         if (!writes || copying || !stream.followers().isEmpty()) {
             return writes;
@@ -500,7 +503,7 @@ public final class PsyncServer {
             writes = false;
             leftAt = -1;
             effects.forEach(GroupEffects::end);
-            stream.restart("nobody is left");
+            stream.restart("no readers are left");
         }
         return writes;
     }

@@ -25,38 +25,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /*
- *     waits     a line feed each second: a sign of life
- *     copies    +FULLRESYNC id place   $length   the copy
- *     follows   the stream from that place on; it says REPLCONF ACK place each second
+ *     waiting     a line feed every second, as a keepalive
+ *     copying     +FULLRESYNC id offset   $length   the copy
+ *     streaming   the stream from that offset; the replica sends REPLCONF ACK offset every second
  *
- * It is sent a piece whenever its socket has room, so what it has not read waits in the stream and nowhere else.
+ * Data is written only while the socket is writable, so unread data stays in the backlog and is not buffered again.
  */
 
 /**
- * A connection by which a server of Redis follows this node, from PSYNC to its end. Owned by the connection's loop, but
- * for what any thread may.
+ * The connection of a Redis replica to this node, from PSYNC until it closes. Owned by the connection's loop, except
+ * for the methods marked for any thread.
  */
 final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements StreamReader {
     private static final Logger LOG = LoggerFactory.getLogger(RedisReplicaLink.class);
     private static final int PIECE_BYTES = 64 << 10;
-    /** Then others have their turn on the loop. */
+    /** After this many pieces, the link yields the loop. */
     private static final int PIECES_AT_ONCE = 16;
     private static final int HEARD_BYTES_MAX = 64 << 10;
 
-    /** What it has said of itself before, by REPLCONF. */
+    /** The options that the replica has sent with REPLCONF. */
     static final class Greeting {
         String host = "";
         int port;
         boolean copyOnly;
-        /** Whether it keeps backups: then it hears when all groups were at one moment. */
+        /** True for a backup client, which receives the markers of consistent cuts. */
         boolean keeps;
-        /** Whether it says what it has: not after SYNC, the older way. */
+        /** True if the replica acknowledges offsets, which it does not after the older SYNC. */
         boolean answers;
 
         /** REPLCONF version, which Valkey sends. */
         String version = "";
 
-        /** Whether it has the capability rdb-channel-repl, as Redis has since 8.0. */
+        /** True if it has the capability rdb-channel-repl, as Redis has since 8.0. */
         boolean redis8;
 
         /** Infers the dialect. A tool, which announces no port or takes only a copy, receives everything. */
@@ -88,7 +88,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private volatile boolean begun;
     private volatile boolean cut;
 
-    /** Whether it has not yet acknowledged the copy. */
+    /** True until the replica has acknowledged the copy. */
     private volatile boolean loading;
     private volatile long position;
     private volatile long acknowledged;
@@ -96,7 +96,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private volatile OutputLimit limit = new OutputLimit(0, 0, 0);
     private long softSinceNanos;
 
-    /** @param gone told when the connection has ended */
+    /** @param gone called when the connection has closed */
     RedisReplicaLink(Channel channel, ReplicationBacklog stream, Greeting greeting, RdbDialect dialect,
             Consumer<StreamReader> gone) {
         this.dialect = dialect;
@@ -118,7 +118,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     public void lost(String feature) {
         if (losses.add(feature)) {
             LOG.warn("{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
-                    + " repl-dialect and start its replication again", this, feature, dialect.text());
+                    + " repl-dialect and restart its replication", this, feature, dialect.text());
         }
     }
 
@@ -167,9 +167,9 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public void cut(String why) {
-        LOG.warn("{} follows no longer: {}", this, why);
+        LOG.warn("disconnecting {}: {}", this, why);
         cut = true;
-        // Later: who cuts it may hold what its end needs.
+        // Deferred, because the caller may hold a lock that the close handler needs.
         channel.eventLoop().execute(() -> {
             var _ = channel.close();
         });
@@ -212,8 +212,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     }
 
     private void begin(String line) {
-        LOG.info("{} follows from {} on{}", this, position,
-                copy == null ? "" : ", with a copy of " + copy.length() + " bytes");
+        LOG.info("{} is replicating from offset {}{}", this, position,
+                copy == null ? "" : ", after a full copy of " + copy.length() + " bytes");
         write(line);
         begun = true;
         heardNanos = System.nanoTime();
@@ -222,7 +222,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public void putOff(String why) {
-        LOG.warn("{} has to wait: {}", this, why);
+        LOG.warn("cannot serve {} now, it must retry: {}", this, why);
         var _ = channel.writeAndFlush(line("-NOMASTERLINK " + why + "\r\n")).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -232,9 +232,9 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             if (!begun) {
                 write("\n");
             } else if (greeting.answers && copy == null && System.nanoTime() - heardNanos > timeoutNanos) {
-                cut("it has said nothing for repl-timeout");
+                cut("timeout: no ACK within repl-timeout");
             }
-            // The connection's own handler stops reading while a command is under way.
+            // The connection's own handler stops reading while a command is in progress.
             channel.config().setAutoRead(true);
         });
     }
@@ -275,7 +275,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         }
     }
 
-    /** False if there is nothing to send. */
+    /** Returns false if there is nothing to send. */
     private boolean sendPiece() throws IOException {
         ByteBuf piece = channel.alloc().ioBuffer(PIECE_BYTES);
         FullCopy of = copy;
@@ -316,7 +316,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         send();
     }
 
-    // -- what it says ---------------------------------------------------------------------------------------------
+    // -- receiving ------------------------------------------------------------------------------------------------
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -341,13 +341,13 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         }
         heard = Arrays.copyOfRange(heard, at, heard.length);
         if (length < 0 || heard.length > HEARD_BYTES_MAX) {
-            cut("it does not speak as a server that follows");
+            cut("protocol error on the replication link");
         }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        // Nothing has come for the connection's own handler.
+        // Not forwarded, because the connection's own handler has received nothing.
     }
 
     @Override

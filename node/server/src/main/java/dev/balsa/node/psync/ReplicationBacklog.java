@@ -16,28 +16,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /*
- * All groups write into one stream, whole entries at a time. A copy of everything is a view of each group, and views
- * cannot be taken in several loops at once. So a group that has given its view is held: what it writes waits until all
- * have given theirs. Then the stream behind that point is what the copy lacks, and has nothing that is in it:
+ * All groups write whole entries into one stream. A full copy consists of a view of each group, and views cannot be
+ * opened in several loops simultaneously. So a group is held once its view is open: its effects are queued until all
+ * views are open. The stream after that point is then exactly what the copy lacks:
  *
  *     group 0   a b |view| c d            held: c d
  *     group 1   e f g |view|
- *     stream    a e b f g | c d ...       the copy goes with the place of the bar
+ *     stream    a e b f g | c d ...       the offset of the copy is at the bar
  */
 
 /**
- * What followers are sent, kept as long as one of them needs it, and beyond that as much as {@code repl-backlog-size}
- * says for those who come back. Thread-safe by its lock.
+ * The replication backlog. Data is retained while a reader needs it, and up to {@code repl-backlog-size} for partial
+ * resynchronization. Thread-safe (synchronized).
  */
 final class ReplicationBacklog {
-    /** More than that of the heap is never kept, whatever the limits say. */
+    /** The hard limit on retained data, regardless of the configured limits. */
     private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
     private static final int PIECE_BYTES = 64 << 10;
     private static final int SPARE_PIECES_MAX = 16;
     private static final int ID_BYTES = 20;
     /**
-     * What a PING says that stands behind the state of a moment: milliseconds since 1970 follow, and then of each group
-     * the last entry, {@code :0=18234,1=99120}.
+     * The prefix of the PING argument that marks a consistent cut. It is followed by the milliseconds since the epoch
+     * and each group's last index, {@code :0=18234,1=99120}.
      */
     public static final String MOMENT = "balsa:";
 
@@ -47,7 +47,7 @@ final class ReplicationBacklog {
     private final Map<Integer, Long> fences = new HashMap<>();
     private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
-    /** Pieces are used again: the collector would copy each new one. */
+    /** Pieces are reused, because the garbage collector would copy each new one. */
     private final List<byte[]> spare = new ArrayList<>();
     private String id = newId();
     private long first;
@@ -64,12 +64,12 @@ final class ReplicationBacklog {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Keeps so much for those who come back. */
+    /** Sets the number of bytes retained for partial resynchronization. */
     synchronized void keep(long bytes) {
         ringBytes = Math.min(bytes, HEAP_BYTES_MAX);
     }
 
-    /** Those who read it. */
+    /** Returns the current readers. */
     List<StreamReader> followers() {
         return followers;
     }
@@ -82,7 +82,7 @@ final class ReplicationBacklog {
         return end;
     }
 
-    /** Whether each entry is to be understood by itself. */
+    /** Returns whether each entry must be self-contained, so that a standby can start at any of them. */
     boolean isStoodBy() {
         return stoodBy;
     }
@@ -91,7 +91,7 @@ final class ReplicationBacklog {
         stoodBy = wanted;
     }
 
-    /** Grows with each {@link #restart}. */
+    /** Returns a counter that each {@link #restart} increments. */
     synchronized int generation() {
         return generation;
     }
@@ -99,10 +99,10 @@ final class ReplicationBacklog {
     // -- writing --------------------------------------------------------------------------------------------------
 
     /**
-     * Takes what an entry did, maybe nothing.
+     * Appends the effects of an entry, which may be empty.
      *
-     * @param writer who may be held
-     * @param before index of the entry before it
+     * @param writer the source of the effects, which may be held
+     * @param before the index of the preceding entry
      */
     void append(Object writer, RespWriter effects, long before) {
         append(writer, effects, before, null);
@@ -171,13 +171,13 @@ final class ReplicationBacklog {
         }
     }
 
-    /** Drops what nobody needs; who needs too much is cut. */
+    /** Drops the data that no reader needs, and disconnects readers that are too far behind. */
     private void forget() {
         long needed = end - ringBytes;
         for (StreamReader follower : List.copyOf(followers)) {
             long unread = end - follower.position();
             if (unread > HEAP_BYTES_MAX || follower.isTooFarBehind(unread)) {
-                follower.cut(unread + " bytes of changes wait for it, more than client-output-buffer-limit replica "
+                follower.cut(unread + " bytes of changes are pending, more than client-output-buffer-limit replica "
                         + "or a quarter of the heap allows");
                 followers.remove(follower);
             } else {
@@ -191,17 +191,17 @@ final class ReplicationBacklog {
         places.forget(first);
     }
 
-    // -- the place of a copy --------------------------------------------------------------------------------------
+    // -- the offset of a copy -------------------------------------------------------------------------------------
 
-    /** All that the writer does behind this entry comes here. */
+    /** Starts tracking a writer. All its effects after this index will be appended. */
     synchronized void begin(Object writer, long index) {
         places.begin(writer, index);
     }
 
     /**
-     * What writers did behind these entries. The reader reads on from there.
+     * Returns the effects of the entries after these indexes, and attaches the reader at the end of the stream.
      *
-     * @return null if some of it is not here
+     * @return null if some of the effects are not retained
      */
     synchronized byte @Nullable [] after(Map<Object, Long> last, StreamReader reader) {
         List<EntryPlaces.Place> behind = held.isEmpty() ? places.after(last) : null;
@@ -217,12 +217,12 @@ final class ReplicationBacklog {
         return Arrays.copyOf(all.array(), all.readableBytes());
     }
 
-    /** What the writer appends from now on waits for {@link #release}. */
+    /** Queues the writer's further effects until {@link #release}. */
     synchronized void hold(Object writer) {
         queue(writer).pause();
     }
 
-    /** The entry that the writer has told of last has this index. */
+    /** Assigns an index to the writer's last entry. */
     synchronized void assignIndex(Object writer, long index) {
         places.assignIndex(writer, index);
         HeldEffects waiting = held.get(writer);
@@ -231,7 +231,7 @@ final class ReplicationBacklog {
         }
     }
 
-    /** Nobody is held any longer. */
+    /** Releases all held writers. */
     synchronized void release() {
         held.values().forEach(waiting -> waiting.resume(Long.MAX_VALUE));
         drain();
@@ -239,11 +239,11 @@ final class ReplicationBacklog {
     }
 
     /**
-     * As {@link #release}; in between the stream says that what is before is the state of a moment.
+     * Like {@link #release}, but inserts the marker of a consistent cut.
      *
-     * @param last indexes up to which the writers' entries are before it; none: all that is held
-     * @param what it says, behind {@link #MOMENT}
-     * @return the place behind, or -1 if an entry before it still waits for a slot migration
+     * @param last for each writer, the last index before the cut; without one, all its held entries precede the cut
+     * @param what the text that follows {@link #MOMENT}
+     * @return the offset after the marker, or -1 if an entry before it still waits for a slot migration
      */
     synchronized long mark(Map<Object, Long> last, String what) {
         held.forEach((writer, waiting) -> waiting.resume(last.getOrDefault(writer, Long.MAX_VALUE)));
@@ -266,17 +266,17 @@ final class ReplicationBacklog {
         return held.values().stream().anyMatch(HeldEffects::awaitsOwnershipTransfer);
     }
 
-    /** Whether some effects of the writer are not in the stream yet. */
+    /** Returns whether some effects of the writer are not in the stream yet. */
     synchronized boolean holdsEffectsOf(Object writer) {
         return held.containsKey(writer);
     }
 
-    /** Whether something was written since the last {@link #mark}. */
+    /** Returns whether anything has been written since the last {@link #mark}. */
     synchronized boolean isUnmarked() {
         return end > marked || !held.isEmpty();
     }
 
-    /** A part of the stream that somebody still needs. */
+    /** Returns a range of the stream, which must still be retained. */
     synchronized byte[] copy(long from, long to) {
         ByteBuf into = Unpooled.buffer((int) (to - from));
         read(from, into, (int) (to - from));
@@ -284,14 +284,14 @@ final class ReplicationBacklog {
     }
 
     /**
-     * As {@link #release}; those who wait for a copy read on from here.
+     * Like {@link #release}, but first attaches the readers that wait for a copy at the current offset.
      *
      * @param since the generation in which the first view was taken
-     * @return the place, or -1 if the stream was begun anew since then
+     * @return the offset, or -1 if the stream has restarted since then or effects wait for a slot migration
      */
     synchronized long release(Collection<StreamReader> waiting, int since) {
         long place = end;
-        // Effects that wait for a handover are in the views already, and would be applied twice.
+        // Effects that wait for an ownership transfer are already in the views, and would be applied twice.
         boolean exact = since == generation && !awaitsOwnershipTransfer();
         if (exact) {
             waiting.forEach(follower -> follower.startsAt(place));
@@ -303,10 +303,10 @@ final class ReplicationBacklog {
 
     // -- reading --------------------------------------------------------------------------------------------------
 
-    /** Copies what is there from {@code from} on, at most {@code most} bytes; returns how many. */
+    /** Reads at most {@code most} bytes at offset {@code from}, and returns their number. */
     synchronized int read(long from, ByteBuf into, int most) {
         if (from < first) {
-            // It was cut, and has not heard so yet.
+            // The reader has been disconnected and has not noticed yet.
             return 0;
         }
         int count = (int) Math.min(most, end - from);
@@ -320,7 +320,7 @@ final class ReplicationBacklog {
         return count;
     }
 
-    /** Has one who was away read on where he was; false if that is not here any more, or was another stream. */
+    /** Attempts a partial resynchronization. Returns false if the offset is not retained or the ID differs. */
     synchronized boolean goesOn(StreamReader follower, String of, long place) {
         boolean here = of.equals(id) && place >= (follower.takesChanges() ? first : Math.max(first, redisFrom))
                 && place <= end;
@@ -331,7 +331,7 @@ final class ReplicationBacklog {
         return here;
     }
 
-    /** Whether one who left at {@code place} could still go on. */
+    /** Returns whether a reader that disconnected at {@code place} could still resume. */
     synchronized boolean has(long place) {
         return place >= first && end - place <= ringBytes;
     }
@@ -340,7 +340,7 @@ final class ReplicationBacklog {
         followers.remove(follower);
     }
 
-    /** The stream has, or is about to get, a marker that a Redis ignores: each Redis needs a new copy. */
+    /** Forces a full copy on all Redis replicas, because the stream has or will get a marker that Redis ignores. */
     void cutRedisFollowers(String why) {
         List<StreamReader> lost;
         synchronized (this) {
@@ -351,7 +351,7 @@ final class ReplicationBacklog {
         lost.forEach(follower -> follower.cut(why));
     }
 
-    /** What was written is not what has become of the data: all begin with a new copy. */
+    /** Starts a new stream because the old one no longer matches the data. All readers need a new full copy. */
     void restart(String why) {
         List<StreamReader> all;
         synchronized (this) {
@@ -359,7 +359,7 @@ final class ReplicationBacklog {
             id = newId();
             pieces.clear();
             places.clear();
-            // No follower reads these effects any more, but later handovers may wait for their fences.
+            // No reader needs these effects any more, but later ownership transfers may wait for their fences.
             held.values().forEach(waiting -> waiting.discard(fences));
             held.values().removeIf(HeldEffects::isIdle);
             first = end;

@@ -3,8 +3,8 @@ package dev.balsa.node.psync;
 import java.util.ArrayDeque;
 
 /**
- * Keeps what the last minute has brought in the stream: if the node that keeps the log of backups is lost, this one
- * goes on where that has ended. Thread-safe by its lock.
+ * Retains the last minute of the stream, so that this node can continue the backup log if the node that writes it
+ * fails. Thread-safe (synchronized).
  */
 final class StandBy implements StreamReader {
     private static final int SECONDS = 60;
@@ -41,7 +41,7 @@ final class StandBy implements StreamReader {
         }
     }
 
-    /** It rather keeps less. */
+    /** Retains less data instead of being disconnected. */
     @Override
     public synchronized boolean isTooFarBehind(long unread) {
         position += Math.max(0, unread - BYTES_MAX);
@@ -96,6 +96,6 @@ final class StandBy implements StreamReader {
 
     @Override
     public String toString() {
-        return "this node, which stands by for backups,";
+        return "the local backup standby";
     }
 }

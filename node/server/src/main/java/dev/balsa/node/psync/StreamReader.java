@@ -3,62 +3,62 @@ package dev.balsa.node.psync;
 import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
 
-/** Who is sent a copy of everything, or each change, or both. Thread-safe. */
+/** A consumer of a full copy, of the change stream, or of both. Thread-safe. */
 interface StreamReader {
-    /** How much of the stream it has been sent. */
+    /** Returns the stream offset up to which the reader has been served. */
     long position();
 
-    /** It reads the stream from there on, once it has its copy. */
+    /** Sets the offset at which the reader starts, after its copy. */
     void startsAt(long place);
 
-    /** Whether it needs a copy with the changes up to the next moment, and nothing behind that. */
+    /** Returns whether the reader needs only a copy plus the changes up to the next consistent cut. */
     boolean needsSnapshotOnly();
 
-    /** Whether it needs no copy, but each change from now on, and moments. */
+    /** Returns whether the reader needs no copy, but all changes from now on, including the markers. */
     boolean takesChanges();
 
-    /** Whether the stream is to say for it, each second, where it is the state of a moment. */
+    /** Returns whether a consistent cut must be marked every second for this reader. */
     default boolean needsRecoveryPoints() {
         return takesChanges();
     }
 
-    /** It gets the copy, and then what comes behind it. */
+    /** Starts a full resynchronization: the copy, then the stream. */
     void begin(FullCopy of, String id);
 
-    /** It goes on where it was. */
+    /** Starts the stream at the reader's offset, without a copy. */
     void goOn(String id);
 
-    /** It cannot be served now. */
+    /** Rejects the reader because it cannot be served now. */
     void putOff(String why);
 
     void cut(String why);
 
     boolean isOpen();
 
-    /** Whether it may come back and go on where it was. */
+    /** Returns whether the reader may reconnect for a partial resynchronization. */
     boolean mayReturn();
 
     /** Called by one thread at a time. */
     boolean isTooFarBehind(long unread);
 
-    /** There is more in the stream. */
+    /** Called when the stream has new data. */
     void wake();
 
     default void limit(OutputLimit unread) {}
 
-    /** Called about each second. */
+    /** Called about once a second. */
     default void tick(long timeoutNanos) {}
 
-    /** As INFO shows it; empty: not at all. */
+    /** Returns the reader's line in INFO, or an empty string to omit it. */
     default String state() {
         return "";
     }
 
-    /** What it can read. */
+    /** Returns the dialect that the reader supports. */
     default RdbDialect dialect() {
         return RdbDialect.REDIS_8_8;
     }
 
-    /** Its data lack a feature that its dialect does not have. */
+    /** Called when data is omitted because the reader's dialect lacks this feature. */
     default void lost(String feature) {}
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Has the groups that this node leads answer no writes for some milliseconds, so that all groups of a cluster stand
- * still at once. It ends by itself. Thread-safe.
+ * Pauses writes for some milliseconds in the groups that this node leads, so that all groups of a cluster can be
+ * quiescent at the same time. The pause ends automatically. Thread-safe.
  */
 final class WriteHold {
     private static final long MILLIS_MAX = 1_000;
@@ -32,21 +32,21 @@ final class WriteHold {
     }
 
     /**
-     * Where a group stands.
+     * The position of a group.
      *
-     * @param index its newest one
-     * @param prepared the transactions that hold locks there
-     * @param committed commands that have run there with keys of others
+     * @param index its commit index
+     * @param prepared the transactions that hold locks in it
+     * @param committed the cross-group transactions that it has committed as the coordinator
      */
     record Position(int group, long index, Set<Long> prepared, Set<Long> committed) {}
 
-    // BALSA HOLD millis [SETTLEMENTS]: where each group led here stands, once its writes are held; 0 lets them go on.
+    // BALSA HOLD millis [SETTLEMENTS]: pauses writes and returns the position of each locally led group. 0 resumes.
     void hold(AdminCall call) {
         Args args = call.args();
         long millis = args.number(2);
         boolean settlementsOnly = args.count() == 4 && args.is(3, "SETTLEMENTS");
         if (millis < 0 || millis > MILLIS_MAX || args.count() > 3 && !settlementsOnly) {
-            call.reply().error("ERR a hold takes 0 to " + MILLIS_MAX + " milliseconds");
+            call.reply().error("ERR the duration of a hold must be 0 to " + MILLIS_MAX + " milliseconds");
         } else {
             call.answerWith(hold(millis, settlementsOnly), WriteHold::write);
         }
@@ -64,11 +64,12 @@ final class WriteHold {
         }
     }
 
-    /** Reads what another node has answered. */
+    /** Parses the reply of another node. */
     static List<Position> read(byte[] bytes) {
         RespReply reply = RespReply.parse(bytes);
         if (!(reply instanceof RespReply.Array(List<RespReply> items))) {
-            throw new IllegalStateException("a node of another version does not hold writes: " + reply);
+            throw new IllegalStateException(
+                    "a node cannot pause writes, probably because it runs another release: " + reply);
         }
         return items.stream().map(item -> {
             List<Long> all = ((RespReply.Array) item).items().stream().map(n -> ((RespReply.Int) n).value()).toList();
@@ -79,9 +80,9 @@ final class WriteHold {
     }
 
     /**
-     * Holds writes for so long, 0: no longer.
+     * Pauses writes for this duration, or resumes them if it is 0.
      *
-     * @param settlementsOnly whether all go on but commands with keys of several groups
+     * @param settlementsOnly true to keep only cross-group commits paused
      */
     CompletableFuture<List<Position>> hold(long millis, boolean settlementsOnly) {
         long mine = number.incrementAndGet();
@@ -112,7 +113,7 @@ final class WriteHold {
         return all;
     }
 
-    /** Unless a later hold has begun. Also of groups that another node leads by now. */
+    /** Ends the pause unless a later one has started. Also covers groups whose leadership has moved. */
     private void end(long ofHold) {
         for (Replica group : List.copyOf(held)) {
             if (number.get() == ofHold && held.remove(group)) {
@@ -122,7 +123,7 @@ final class WriteHold {
         }
     }
 
-    /** What is committed by now: everything that anybody was told. */
+    /** Returns the commit index, by ReadIndex, which covers every acknowledged write. */
     private static CompletableFuture<Long> newest(Replica group) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         group.raft().readIndex(new RaftGroup.ReadDone() {
@@ -133,7 +134,7 @@ final class WriteHold {
 
             @Override
             public void failed(RaftFailure failure) {
-                answer.completeExceptionally(new IllegalStateException("a group does not answer: " + failure));
+                answer.completeExceptionally(new IllegalStateException("a group is unavailable: " + failure));
             }
         });
         return answer;

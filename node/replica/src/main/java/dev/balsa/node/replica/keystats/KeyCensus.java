@@ -17,17 +17,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes over the keys of a group that is led here, a few at a time between the turns of the loop, and begins again when
- * they have changed. That takes one part in a hundred of the loop's time at most, much less while clients are at work,
- * and nothing where nothing changes. Nobody who asks causes a walk. Keys lie in the order of their hashes, so those
- * that were met stand for all. Owned by the group's loop.
+ * Scans the keys of a locally led group in small slices between loop iterations, and starts again when they have
+ * changed. It uses at most 1% of the loop's time, much less under client load, and none while nothing changes. A query
+ * never triggers a scan. Keys are scanned in hash order, so a partial scan is a representative sample. Owned by the
+ * group's loop.
  */
 public final class KeyCensus {
     private static final long SLICE_NANOS = 100_000;
     private static final int KEYS_AT_ONCE = 32;
     private static final long BUSY_MILLIS = 50;
     private static final long IDLE_MILLIS = 2;
-    /** Between two walks at least, and so many times what the last one has cost. */
+    /**
+     * The minimum pause between two scans. The pause is also at least {@code REST_FACTOR} times the last scan's cost.
+     */
     private static final long REST_NANOS = 5_000_000_000L;
     private static final long REST_FACTOR = 100;
     private static final int LARGEST_MAX = 20;
@@ -43,12 +45,12 @@ public final class KeyCensus {
     private long lookedAtChange = -1;
     private boolean scheduled;
     private boolean closed;
-    /** For other threads. */
+    /** Published to other threads. */
     private volatile @Nullable KeyCounts lastCounts;
 
     /**
-     * @param leads whether the group is led here: one member counts for all
-     * @param mayLook whether no command is half done
+     * @param leads whether this replica is the leader; only the leader scans
+     * @param mayLook whether no command is in progress
      */
     public KeyCensus(EventLoop loop, Supplier<Keyspace> keyspace, BooleanSupplier leads, BooleanSupplier mayLook) {
         this.loop = loop;
@@ -58,7 +60,7 @@ public final class KeyCensus {
         this.restUntilNanos = System.nanoTime();
     }
 
-    /** Keys may have changed, or who leads. Cheap. */
+    /** Called when keys or the leader may have changed. Cheap. */
     public void changed() {
         if (!leads.getAsBoolean()) {
             walk = null;
@@ -69,7 +71,7 @@ public final class KeyCensus {
         }
     }
 
-    /** What is known now; nothing where the group is not led. */
+    /** Returns the best available statistics, or null if this replica is not the leader. */
     public @Nullable KeyCounts counts() {
         if (!leads.getAsBoolean()) {
             return null;
@@ -80,12 +82,12 @@ public final class KeyCensus {
         return better == null ? new Walk(keyspace.get()).counts() : better.counts();
     }
 
-    /** What the last whole walk gave; null before its end. Any thread. */
+    /** Returns the result of the last complete scan, or null if there is none. Thread-safe. */
     public @Nullable KeyCounts lastCounts() {
         return lastCounts;
     }
 
-    /** The keyspace is about to go. */
+    /** Stops scanning, because the keyspace is about to be closed. */
     public void close() {
         closed = true;
         walk = null;
@@ -95,7 +97,7 @@ public final class KeyCensus {
         return last != null && last.keyspace == keyspace.get() && lookedAtChange == mark();
     }
 
-    /** Another number when keys have changed; some go by themselves. */
+    /** Returns a value that changes when keys change. The memory term covers removals without a command. */
     private long mark() {
         return keyspace.get().changeCount() * 31 + keyspace.get().usedBytes();
     }
@@ -138,7 +140,7 @@ public final class KeyCensus {
         changed();
     }
 
-    /** One way through all keys. */
+    /** One scan of all keys. */
     private static final class Walk {
         private final Keyspace keyspace;
         private final PrefixTree tree = new PrefixTree();
@@ -155,7 +157,7 @@ public final class KeyCensus {
             this.keyspace = keyspace;
         }
 
-        /** Looks at more keys; false when there are none left. */
+        /** Scans more keys. Returns false when none are left. */
         boolean goOn(long untilNanos) {
             while (database < keyspace.databases()) {
                 Database keys = keyspace.database(database);
@@ -190,7 +192,7 @@ public final class KeyCensus {
             for (int i = 0; i < keyspace.databases(); i++) {
                 keys += keyspace.database(i).size();
             }
-            // What came behind the walk was not met; what went was.
+            // Scales to the current key count, because keys are added and deleted during the scan.
             double factor = tree.keys() == 0 ? 1 : (double) keys / tree.keys();
             List<KeyCounts.Prefix> prefixes = tree.prefixes();
             prefixes.replaceAll(prefix -> prefix.scaled(factor));

@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is known of the keys of one group, or of several. Immutable.
+ * Key statistics of one or more groups. Immutable.
  *
- * @param keys that there are
- * @param counted how many of them were looked at; if not all, the figures are projected from these
- * @param millis when that was, since 1970; of several the oldest
- * @param missingBytes so much may be missing from a prefix at most
+ * @param keys the total number of keys
+ * @param counted the number of keys scanned; if it is less than the total, the other values are extrapolated
+ * @param millis the time of the scan, since the epoch; the oldest one for several groups
+ * @param missingBytes the maximum undercount of any prefix
  */
 public record KeyCounts(long keys, long counted, long millis, long bytes, long lasting, long missingBytes,
         List<Prefix> prefixes, List<Large> largest) {
     private static final int LARGEST_MAX = 20;
 
     /**
-     * Keys whose names begin alike.
+     * The keys that share a prefix.
      *
-     * @param name bytes as characters
-     * @param lasting those without a deadline
+     * @param name the prefix, one character per byte
+     * @param lasting the number of keys without an expiry time
      */
     public record Prefix(String name, long keys, long bytes, long lasting) {
         Prefix scaled(double factor) {
@@ -36,13 +36,13 @@ public record KeyCounts(long keys, long counted, long millis, long bytes, long l
     }
 
     /**
-     * A key that takes much memory.
+     * A key that uses much memory.
      *
-     * @param name bytes as characters
+     * @param name the key, one character per byte
      */
     public record Large(String name, int database, String type, long bytes) {}
 
-    /** All in one, what takes most memory first. */
+    /** Merges statistics, sorted by descending memory use. */
     public static KeyCounts sum(List<KeyCounts> parts) {
         Map<String, Prefix> prefixes = new HashMap<>();
         List<Large> largest = new ArrayList<>();

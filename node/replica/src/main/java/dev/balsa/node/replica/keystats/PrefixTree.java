@@ -10,12 +10,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums over keys by how their names begin: {@code app:}, {@code app:cart:}. A prefix ends with a colon; in a name
- * without one with the last {@code . / - _ |} or {@code #} before its first digit, as in {@code session-17}.
+ * Totals of keys by name prefix, such as {@code app:} and {@code app:cart:}. A prefix ends with a colon or, in a name
+ * without one, with the last {@code . / - _ |} or {@code #} before the first digit, as in {@code session-17}.
  *
- * <p>Bounded: a prefix below which are very many others, such as {@code user:} with {@code user:1042:}, is not divided.
- * Of the first ones there can be too many as well: then the smaller half is forgotten, and {@link #missingBytes} grows.
- * Any other sum is exact.
+ * <p>The tree is bounded. A prefix with too many children, such as {@code user:} with {@code user:1042:}, is not
+ * subdivided. If there are too many top-level prefixes, the smaller half is dropped and {@link #missingBytes} grows.
+ * All other totals are exact.
  */
 final class PrefixTree {
     private static final String SIGNS = "./-_|#";
@@ -23,10 +23,10 @@ final class PrefixTree {
     private static final int FIRST_MAX = 1_000;
     private static final int BELOW_MAX = 100;
     private static final int ALL_MAX = 4_000;
-    /** A name is looked at up to here. */
+    /** Only this many bytes of a key name are examined. */
     static final int NAME_MAX_BYTES = 128;
 
-    /** A prefix, to be found by its bytes. */
+    /** A prefix, used as a map key. */
     private static class Name {
         byte[] bytes;
         int length;
@@ -53,7 +53,7 @@ final class PrefixTree {
 
     private static final class Row extends Name {
         final @Nullable Row above;
-        /** 0 = of all keys, 1 = of a first prefix. */
+        /** 0 for the root, 1 for a top-level prefix. */
         final int depth;
         long keys;
         long size;
@@ -91,9 +91,9 @@ final class PrefixTree {
     /**
      * Counts a key.
      *
-     * @param name its first bytes
-     * @param bytes of key and value
-     * @param lasts whether it has no deadline
+     * @param name the first bytes of the key
+     * @param bytes the memory used by key and value
+     * @param lasts true if the key has no expiry time
      */
     void add(byte[] name, int length, long bytes, boolean lasts) {
         all.add(bytes, lasts);
@@ -120,7 +120,7 @@ final class PrefixTree {
         }
     }
 
-    /** Where the next longer prefix ends, 0 = there is none. */
+    /** Returns the end of the next longer prefix, or 0 if there is none. */
     private static int end(byte[] name, int from, int length) {
         for (int i = from; i < length; i++) {
             if (name[i] == ':') {
@@ -131,7 +131,7 @@ final class PrefixTree {
         for (int i = 0; from == 0 && i < length && !(name[i] >= '0' && name[i] <= '9'); i++) {
             end = SIGNS.indexOf(name[i]) < 0 ? end : i + 1;
         }
-        // What has no digit is a name, not one of many.
+        // A key without a digit is an individual name, not one of a series.
         return end > 0 && hasDigit(name, end, length) ? end : 0;
     }
 
@@ -181,7 +181,7 @@ final class PrefixTree {
         return all.lasting;
     }
 
-    /** What a prefix may lack at most because it was forgotten and came again. */
+    /** Returns the maximum undercount of a prefix that was dropped and later reappeared. */
     long missingBytes() {
         return missingBytes;
     }
